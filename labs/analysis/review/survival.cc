@@ -76,7 +76,7 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   std::size_t read_back = 0, unread = 0;
   std::uint64_t lost = 0;
   bool is_seamless = true;
-  std::string degraded, slow;
+  std::string degraded, slow, silent_store;
   for (std::size_t stage = 0; stage < count_stages(examination, types); ++stage) {
     for (const Trial& trial : trials_of_stage(examination, types, stage)) {
       if (trial.impact.outage() >= slowest.outage()) slowest = trial.impact;
@@ -89,6 +89,8 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
             " " + trial.fault.title + ", and " + describe_slowness(*trial.impact.slow_tail) + ".";
       if (!trial.loss) continue;
       ++(trial.loss->is_measured() ? read_back : unread);
+      if (!trial.loss->is_measured() && !trial.loss->store.empty())
+        silent_store = " from " + wording::group(trial.loss->store);
       lost = std::max(lost, trial.loss->lost);
     }
   }
@@ -107,14 +109,14 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
   const bool is_checked = read_back > 0 && unread == 0 && unseen.empty();
   if ((examination.baseline().write_rate > 0 || !unseen.empty()) && !is_checked &&
       !required.may_lose_writes)
-    return {
-        .verdict = verdict_of(Status::not_measured, figure,
-                              recovery + " But " +
-                                  (unseen.empty() ? "not all writes could be read back."
-                                                  : unseen[0].clause + ". " + unseen[0].advice) +
-                                  " If a loss is all right, add \", may lose writes\".",
-                              slowest.run),
-        .shortfall = 1};
+    return {.verdict = verdict_of(
+                Status::not_measured, figure,
+                recovery + " But " +
+                    (unseen.empty() ? "not all writes could be read back" + silent_store + "."
+                                    : unseen[0].clause + ". " + unseen[0].advice) +
+                    " If a loss is all right, add \", may lose writes\".",
+                slowest.run),
+            .shortfall = 1};
   const std::string writes = lost > 0
                                  ? " It loses up to " + strings::format_integer(lost, "write") + "."
                              : is_checked ? " No acknowledged write is lost."

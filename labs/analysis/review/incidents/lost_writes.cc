@@ -220,6 +220,7 @@ WriteLoss strike_and_read_back(Experiment experiment, const Baseline& baseline, 
   for (const auto& [name, key] : keys) {
     if (key.lost) loss.checked += key.writes;
     else ++loss.unread_keys;
+    if (!key.lost && loss.lost == 0) loss.store = key.last_write.store;
     if (key.lost.value_or(0) == 0) continue;
     loss.lost += *key.lost;
     loss.store = key.last_write.store;

@@ -10,7 +10,7 @@ struct WriteLoss {
   std::size_t checked = 0;  // Acknowledged writes whose keys could be read again.
   std::size_t unread_keys = 0;
   std::uint64_t lost = 0;
-  std::string store{};  // That lost one.
+  std::string store{};  // It has lost a write, or else it has an unread key.
   Evidence run{};       // If any is lost, its focus is a read that shows it.
 
   bool is_measured() const { return lost > 0 || (checked > 0 && unread_keys == 0); }
