@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 
@@ -19,16 +20,26 @@ bool has_effect(const DataUse& use) {
          (use.writes() || (use.function == Function::send && use.action.via.empty()));
 }
 
-// A subscriber marks a message as seen, and only then does its work. After a crash, the mark turns the
-// second delivery away.
-bool is_early_mark(const DataUses& uses, const DataUse& mark) {
-  return mark.timing == Timing::message && !mark.is_volatile() && mark.has_new_keys() &&
-         std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
-           return later.request == mark.request && has_effect(later) && later.step != mark.step &&
-                  (later.service == mark.service || mark.precedes(later)) &&
-                  (mark.function == Function::create || later.action.is_conditional() ||
-                   std::ranges::count(mark.guards, mark.key) > 0);
-         });
+// A handler marks its request as seen, and only then does its work. After a crash, the mark turns the
+// second attempt away. A user who is declined knows of that, but not one whose work is skipped.
+bool is_early_mark(const world::System& system, const DataUses& uses, const DataUse& mark) {
+  const auto depends_on_it = [&](const DataUse& later) {
+    if (mark.timing == Timing::awaited)
+      return later.action.is_conditional() && later.action.uses_result() &&
+             (std::ranges::count(later.guards, mark.key) > 0 ||
+              (later.source && uses[*later.source].meets(mark)));
+    return mark.function == Function::create || later.action.is_conditional() ||
+           std::ranges::count(mark.guards, mark.key) > 0;
+  };
+  return mark.timing != Timing::timer && !mark.is_volatile() && mark.has_new_keys() &&
+         std::any_of(&mark + 1, uses.data() + uses.size(),
+                     [&](const DataUse& later) {
+                       return later.request == mark.request && has_effect(later) &&
+                              later.step != mark.step &&
+                              (later.service == mark.service || mark.precedes(later)) &&
+                              depends_on_it(later);
+                     }) &&
+         !repeats_of(system, mark.path).empty();
 }
 
 // Until a later step has stored what it has read, that value is only in the memory of one node.
@@ -138,7 +149,7 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
                               "deletes " + wording::group(use.key) +
                                   " with whatever was written since it made the copy",
                               "Give each write a key of its own."));
-    if (is_early_mark(uses, use))
+    if (is_early_mark(system, uses, use))
       spots.push_back(spot_at(use,
                               "writes " + wording::group(use.key) +
                                   " before its work, so a crash between the two loses that work",

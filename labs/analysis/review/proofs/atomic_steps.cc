@@ -1,8 +1,7 @@
 #include "labs/analysis/review/proofs/atomic_steps.h"
 
 #include "labs/analysis/review/blind_spots/failovers.h"
-#include "labs/analysis/review/runs/own_settings.h"
-#include "labs/engine/world/mesh/mesh.h"
+#include "labs/analysis/review/runs/repeats.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/store/access.h"
 
@@ -17,52 +16,6 @@ constexpr char kAnyValue[] = "{item}";
 bool keeps_values(const world::Group* group) {
   return group != nullptr && (group->kind->has_local_store ||
                               group->kind->descriptor.operations.contains(Function::statements));
-}
-
-bool tries_once(const world::Group& caller, const world::Group& callee) {
-  const core::SettingValues::value_type single{
-      world::connection_prefix(callee.name) + kAttemptsSetting, "1"};
-  return std::ranges::count(caller.settings, single) > 0;
-}
-
-// A sidecar retries without being told to.
-bool is_retried_by_sidecar(const world::System& system, const Hop& hop) {
-  const world::Group* const sidecar =
-      hop.caller != nullptr ? world::sidecar_of(system, *hop.caller) : nullptr;
-  if (sidecar == nullptr || hop.callee == nullptr || !world::is_called_through_sidecar(*hop.callee))
-    return false;
-  return mentions(sidecar->kind->descriptor.direct_defaults, kAttemptsSetting) &&
-         !tries_once(*sidecar, *hop.callee);
-}
-
-// The callers of some stores retry without being told to, and the store may have forgotten the
-// first attempt by then.
-bool is_retried_unnoticed(const Hop& hop) {
-  return hop.caller != nullptr && hop.callee != nullptr &&
-         !hop.callee->kind->descriptor.data.write_ids.empty() &&
-         mentions(hop.callee->contract.offer.connection_defaults, kAttemptsSetting) &&
-         !tries_once(*hop.caller, *hop.callee);
-}
-
-// A store's client library has retries of its own, which the store recognizes. Those of a connection are
-// new calls.
-bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
-  return std::ranges::any_of(settings, [&](const OwnSetting& own) {
-    const bool is_on_the_way =
-        own.group->kind->descriptor.is_auxiliary() ||
-        (own.group == hop.caller && (own.callee == nullptr || own.callee == hop.callee));
-    return is_on_the_way && own.turns_on_retries();
-  });
-}
-
-std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path,
-                                    const std::vector<OwnSetting>& settings) {
-  std::vector<std::size_t> lengths;
-  for (std::size_t i = 0; i < path.size(); ++i)
-    if (!path[i].is_awaited || path[i].is_manifold || is_retried(path[i], settings) ||
-        is_retried_by_sidecar(system, path[i]) || is_retried_unnoticed(path[i]))
-      lengths.push_back(i + 1);
-  return lengths;
 }
 
 std::size_t count_checks(const DataUse& use) {
@@ -132,7 +85,6 @@ void blur_overlapping_writes(std::vector<Change>& changes) {
 
 void add_steps(const world::System& system, AtomicSteps& steps) {
   const std::size_t first_request = steps.empty() ? 0 : steps.back().request + 1;
-  const std::vector<OwnSetting> settings = own_settings(system);
   const DataUses uses = trace_possible_data(system);
   std::map<std::size_t, std::size_t> indexes;  // By the step's own hop.
   for (const DataUse& use : uses) {
@@ -141,7 +93,7 @@ void add_steps(const world::System& system, AtomicSteps& steps) {
       steps.push_back({.use = use,
                        .request = first_request + use.request,
                        .checks = count_checks(use),
-                       .repeats = repeats_of(system, use.path, settings),
+                       .repeats = repeats_of(system, use.path),
                        .lost_message = loss_in_brokers(system, use)});
     if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
     add_statement(use, {use.store->name, pattern_of(uses, use)}, steps[index->second].changes);

@@ -361,6 +361,7 @@ const KnownDesign kKnownDesigns[] = {
     {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
     {"pool-starts-a-storm", "", "Long after such a burst"},
     {"rare-service-scales-to-one", "survive", "`export`"},
+    {"idempotency-key-comes-first", "", "before its work"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
