@@ -111,15 +111,33 @@ bool wipes_out_others(const DataUses& uses, const DataUse& write) {
          });
 }
 
+// It writes back what it has read, but a fallback, a condition or a cache may have stood in for the store.
+bool builds_on_substitute(const DataUses& uses, const DataUse& write) {
+  if (write.function != Function::put || write.is_volatile() || write.has_new_keys() ||
+      write.is_guarded() || !write.source || !mentions(write.value, "{result}"))
+    return false;
+  const DataUse& read = uses[*write.source];
+  return read.meets(write) &&
+         (!read.action.via.empty() ||
+          std::ranges::any_of(std::span(read.path).subspan(read.shared_hops(write)),
+                              &Hop::is_optional));
+}
+
 std::vector<BlindSpot> losses_to_other_requests(const world::System& system) {
   const DataUses uses = trace_possible_data(system);
   std::vector<BlindSpot> spots;
-  for (const DataUse& use : uses)
+  for (const DataUse& use : uses) {
+    if (builds_on_substitute(uses, use))
+      spots.push_back(spot_at(use,
+                              "overwrites " + wording::group(use.key) +
+                                  " even if its old value has not come from the store",
+                              "Read it without a fallback or a cache, or use `append`."));
     if (wipes_out_others(uses, use))
       spots.push_back(
           spot_at(use, "can wipe out what another request has saved in " + wording::group(use.key),
                   is_undo(use) ? "Write it last, so that it needs no `undo`."
                                : "Write a default with `create`."));
+  }
   return spots;
 }
 

@@ -362,6 +362,7 @@ const KnownDesign kKnownDesigns[] = {
     {"pool-starts-a-storm", "", "Long after such a burst"},
     {"rare-service-scales-to-one", "survive", "`export`"},
     {"idempotency-key-comes-first", "", "before its work"},
+    {"cart-is-built-on-a-fallback", "", "has not come from the store"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
