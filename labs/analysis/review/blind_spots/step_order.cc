@@ -43,8 +43,9 @@ bool is_early_mark(const world::System& system, const DataUses& uses, const Data
 }
 
 // Until a later step has stored what it has read, that value is only in the memory of one node.
-bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
-  return removal.function == Function::del && !removal.is_volatile() &&
+bool clears_before_copying(const DataUses& uses, const DataUse& removal) {
+  const bool resets = removal.function == Function::put && !mentions(removal.value, "{");
+  return (removal.function == Function::del || resets) && !removal.is_volatile() &&
          std::any_of(&removal + 1, uses.data() + uses.size(), [&](const DataUse& copy) {
            return copy.request == removal.request && copy.step != removal.step &&
                   !copy.is_volatile() && has_effect(copy) && mentions(copy.value, "{result}") &&
@@ -52,6 +53,17 @@ bool deletes_before_copying(const DataUses& uses, const DataUse& removal) {
                     return read.request == removal.request && read.reads() && read.meets(removal) &&
                            std::none_of(&read + 1, &copy, std::mem_fn(&DataUse::reads));
                   });
+         });
+}
+
+// An amount that others have counted is lost in the same way. A user who moves an amount of their own learns of a failure.
+bool subtracts_before_adding(const DataUses& uses, const DataUse& removal) {
+  return removal.function == Function::add && removal.value.starts_with('-') &&
+         !removal.is_volatile() &&
+         (removal.timing == Timing::timer || mentions(removal.value, "{result}")) &&
+         std::ranges::any_of(uses, [&](const DataUse& credit) {
+           return removal.precedes(credit) && has_effect(credit) &&
+                  credit.value == removal.value.substr(1);
          });
 }
 
@@ -151,12 +163,18 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
     if (!use.writes() || use.step.position == 0 ||
         (use.action.limit && variants_of(use.key, *use.origin) < kCountless))
       continue;
-    if (deletes_before_copying(uses, use))
+    if (clears_before_copying(uses, use))
+      spots.push_back(spot_at(
+          use,
+          (use.function == Function::del ? "deletes " : "resets ") + wording::group(use.key) +
+              " before it has stored the copy, so a crash between the two loses it",
+          "Do that last."));
+    if (subtracts_before_adding(uses, use))
       spots.push_back(
           spot_at(use,
-                  "deletes " + wording::group(use.key) +
-                      " before it has stored the copy, so a crash between the two loses it",
-                  "Delete it last."));
+                  "takes an amount from " + wording::group(use.key) +
+                      " before it has added that elsewhere, so a crash between the two loses it",
+                  "Make both in one transaction."));
     if (deletes_own_reminder(uses, use))
       spots.push_back(spot_at(use,
                               "deletes a scanned row before processing it, so a crash "

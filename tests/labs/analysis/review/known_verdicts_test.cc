@@ -363,6 +363,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rare-service-scales-to-one", "survive", "`export`"},
     {"idempotency-key-comes-first", "", "before its work"},
     {"cart-is-built-on-a-fallback", "", "has not come from the store"},
+    {"rollup-subtracts-first", "", "before it has added that elsewhere"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
