@@ -119,7 +119,8 @@ bool wipes_out_others(const DataUses& uses, const DataUse& write) {
          std::ranges::any_of(uses, [&](const DataUse& saved) {
            return &saved != &write && saved.writes() && saved.meets(write) &&
                   is_users(*saved.origin) &&
-                  (mentions(saved.value, "{value}") || saved.function == Function::add);
+                  (is_undo(write) || mentions(saved.value, "{value}") ||
+                   saved.function == Function::add);
          });
 }
 

@@ -364,6 +364,7 @@ const KnownDesign kKnownDesigns[] = {
     {"idempotency-key-comes-first", "", "before its work"},
     {"cart-is-built-on-a-fallback", "", "has not come from the store"},
     {"rollup-subtracts-first", "", "before it has added that elsewhere"},
+    {"undo-drops-the-whole-set", "", "needs no `undo`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
