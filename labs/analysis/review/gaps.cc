@@ -479,7 +479,9 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::load)
     gap = gap_in_quota_chances(design, examination.usual(), kMaxFailedShare, includes_peak(topic));
   if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
-    if (const std::optional<BlindSpot> spot = abandoned_claim(design.system))
+    if (const std::optional<BlindSpot> spot = abandoned_claim(
+            design.system, topic == Topic::survival ? design.requirements.survival->within
+                                                    : design.assumptions.repair_time))
       gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
   if (gap.empty() && topic == Topic::availability)

@@ -541,19 +541,22 @@ bool reads_written_store(const world::System& system) {
   });
 }
 
-std::optional<BlindSpot> abandoned_claim(const world::System& system) {
+std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Duration patience) {
   const DataUses uses = trace_data(system);
   for (const DataUse& claim : uses) {
     const bool excludes_others =
         claim.function == Function::create ||
         (claim.writes() && std::ranges::count(claim.guards, claim.key) > 0);
     if (!excludes_others || claim.has_new_keys() || claim.is_volatile()) continue;
-    std::set<std::size_t> releasing;
-    for (const DataUse& use : uses)
-      if (use.writes() && use.step != claim.step && use.meets(claim) &&
-          (use.function == Function::del || claim.function != Function::create))
-        releasing.insert(use.request);
-    if (releasing == std::set{claim.request})
+    bool is_given_back = false, is_swept = false;
+    for (const DataUse& use : uses) {
+      if (!use.writes() || use.step == claim.step || !use.meets(claim) ||
+          (use.function != Function::del && claim.function == Function::create))
+        continue;
+      if (use.request == claim.request) is_given_back = true;
+      else if (use.timing == Timing::timer && use.period <= patience) is_swept = true;
+    }
+    if (is_given_back && !is_swept)
       return spot_at(claim,
                      "leaves " + wording::group(claim.key) +
                          " behind if its node dies before it gives that back, and later requests "

@@ -365,6 +365,7 @@ const KnownDesign kKnownDesigns[] = {
     {"cart-is-built-on-a-fallback", "", "has not come from the store"},
     {"rollup-subtracts-first", "", "before it has added that elsewhere"},
     {"undo-drops-the-whole-set", "", "needs no `undo`"},
+    {"claim-is-swept-at-night", "", "Use a lock"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
