@@ -23,6 +23,8 @@ world::Rule rule_about(const Phrase& phrase, const std::string& keys, world::Rul
     phrase.refuse(
         "a rule is about all keys with one prefix, so nothing can follow a `*` or a placeholder");
   rule.is_per_key = rule.type == world::Rule::Type::exactly_once && keys == rule.prefix + "{key}";
+  if (rule.type == world::Rule::Type::exactly_once && !rule.is_per_key && keys.ends_with('}'))
+    phrase.refuse("only `{key}` can be counted one by one, so write that, or a `*` for the total");
   return rule;
 }
 

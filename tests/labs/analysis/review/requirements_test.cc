@@ -206,6 +206,7 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"survive", "a region, RPO 1 min"},
       {"data", "100 GB a day"},
       {"data", "1 TB, growing 50 GB a month"},
+      {"rules", "each pay adds 1 to charged:{user}"},
       {"rules", "sold < 10"}};
   for (const auto& [key, text] : cases) EXPECT_THROW(read_one(key, text), BadRequirement) << text;
 }
