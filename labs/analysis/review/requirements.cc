@@ -56,13 +56,16 @@ void parse_peak(Phrase& phrase, double peak, bool is_named, Requirements& into) 
   if (peak < into.load) phrase.refuse("the peak cannot be below the usual load");
   phrase.take("that");
   if (!phrase.begins_clause() && phrase.take(kPeakWords)) is_named = true;
-  const bool has_occasion = !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
+  Phrase ahead = phrase;
+  const bool has_length = ahead.take("during") && ahead.has_duration_next();
+  const bool has_occasion =
+      !has_length && !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
   const auto [times, hours] = has_occasion ? parse_occasion(phrase) : guide::Occasion{};
-  if (!has_occasion && !phrase.has_next("for") && !is_named) phrase.expected("\"at peak\"");
+  if (!has_occasion && !phrase.has_next("for|during") && !is_named) phrase.expected("\"at peak\"");
   if (const double lower = std::min(into.peak, peak); lower > into.load && peak != into.peak)
     into.lower_peaks.push_back(lower);
   into.peak = std::max(into.peak, peak);
-  if (phrase.take("for")) parse_peak_time(phrase, times, into);
+  if (phrase.take("for|during")) parse_peak_time(phrase, times, into);
   else into.peak_seconds += times * hours * kHourSeconds;
 }
 

@@ -38,6 +38,15 @@ constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
     {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
     {"breakfast|noon|lunch|lunchtime|dinner|rush", 0, 2}};
 
+// To skip it would make `three evenings` or `some hours each day` shorter than they are.
+void refuse_count(const Phrase& phrase) {
+  constexpr std::string_view kCounts =
+      "two|three|four|five|six|seven|eight|nine|ten|eleven|twelve|fifteen|twenty|thirty|forty|"
+      "few|several|some|many|most";
+  if (Phrase ahead = phrase; phrase.has_next(kCounts) && ahead.skip_word_of_remark())
+    phrase.refuse("say how long the peak lasts, as in \"for 8 hours a day\"");
+}
+
 // Adds up the words of an occasion. Days and hours narrow each other, as in `Friday evenings`. An `and`
 // goes on with a list of weekdays or of hours, and otherwise begins another occasion: `evenings and weekends`.
 class WeeklyHours {
@@ -82,6 +91,7 @@ Occasion parse_occasion(Phrase& phrase) {
   using Word = WeeklyHours::Word;
   WeeklyHours week;
   do {
+    refuse_count(phrase);
     while (const int named = take_weekdays(phrase)) week.add(Word::weekday, named, 0);
     // In `weekday and weekend evenings`, both words describe the evenings.
     if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
