@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "labs/analysis/review/runs/workload.h"
 #include "labs/engine/outcome/outcome.h"
@@ -104,12 +105,15 @@ class CallTracer {
   void pass_on(Visit& visit);
   std::vector<std::size_t> callees_of(const Visit& visit, const routes::Route& route) const;
   std::optional<std::size_t> group_index(const std::string& name) const;
+  SettingTable headers_of(std::size_t users) const { return table_of(groups_[users], "header."); }
 
   const std::vector<world::Group>& groups_;
   Traffic traffic_;
   CallGraph graph_;
+  bool has_lost_headers_ = false;  // The users have some, but a message does not carry them.
   // Empty while its calls are being traced.
-  std::map<std::tuple<std::size_t, std::size_t, std::string>, std::optional<std::size_t>> traced_;
+  std::map<std::tuple<std::size_t, std::size_t, std::string, bool>, std::optional<std::size_t>>
+      traced_;
 };
 
 void CallTracer::start_at(std::size_t group) {
@@ -123,7 +127,7 @@ void CallTracer::start_at(std::size_t group) {
 
 std::optional<std::size_t> CallTracer::trace(std::size_t origin, std::size_t group,
                                              const std::string& request) {
-  const auto [entry, is_new] = traced_.try_emplace({origin, group, request});
+  const auto [entry, is_new] = traced_.try_emplace({origin, group, request, has_lost_headers_});
   if (!is_new) return entry->second;
   Visit visit{.origin = origin, .group = group, .request = request};
   const SettingTable texts = table_of(groups_[group], handlers::kSettingPrefix);
@@ -163,6 +167,7 @@ void CallTracer::run_action(Visit& visit, std::size_t step, const handlers::Acti
 
 void CallTracer::deliver(Visit& visit) {
   const world::Group& topic = groups_[visit.group];
+  const bool had_lost_headers = std::exchange(has_lost_headers_, !headers_of(visit.origin).empty());
   for (const std::string& name : topic.to) {
     const auto subscriber = group_index(name);
     if (!subscriber || !world::is_subscription(topic, groups_[*subscriber])) continue;
@@ -178,6 +183,7 @@ void CallTracer::deliver(Visit& visit) {
           (takes_any || trigger->topic == visit.request))
         add_call(visit, *subscriber, handler, {.is_awaited = false});
   }
+  has_lost_headers_ = had_lost_headers;
 }
 
 void CallTracer::publish_change(Visit& visit) {
@@ -194,7 +200,8 @@ void CallTracer::publish_change(Visit& visit) {
 void CallTracer::pass_on(Visit& visit) {
   const world::Group& group = groups_[visit.group];
   const routes::Route route =
-      route_for(group, public_name(visit.request), table_of(groups_[visit.origin], "header."));
+      route_for(group, public_name(visit.request),
+                has_lost_headers_ ? SettingTable{} : headers_of(visit.origin));
   Call call{.is_cached = (group.contract.has_cache && is_cacheable(group, visit.request)) ||
                          (route.cache > core::Duration{} && visit.request != handlers::kWrite)};
   // A subscriber without handlers sends its results at its own pace, however many messages come.

@@ -366,6 +366,7 @@ const KnownDesign kKnownDesigns[] = {
     {"rollup-subtracts-first", "", "before it has added that elsewhere"},
     {"undo-drops-the-whole-set", "", "needs no `undo`"},
     {"claim-is-swept-at-night", "", "Use a lock"},
+    {"header-stops-at-the-topic", "", "`legacy`"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
