@@ -102,6 +102,11 @@ BlindSpot explain_repetition(const AtomicStep& step, const Change& change) {
     return spot_at(step.use,
                    "relies on a mark that another step may delete before its request comes again",
                    "Keep the marks.");
+  if (std::ranges::any_of(step.changes,
+                          [](const Change& own) { return mentions(own.key.pattern, kIdOfChange); }))
+    return spot_at(step.use,
+                   "relies on `{id}`, which is new each time that a change feed repeats a change",
+                   "Publish a message `via outbox` instead.");
   return spot_at(step.use,
                  "changes " + wording::group(change.key.pattern) +
                      " again if a call is retried or a message comes twice",

@@ -126,6 +126,7 @@ class DataTracer {
     std::string result{};
     std::string counter{};                      // The key that was last added to.
     std::optional<std::size_t> value_source{};  // The read that the received value comes from.
+    bool is_of_feed = false;                    // It has come through a change feed.
 
     std::string resolve(const std::string& text) const {
       constexpr std::size_t kLongest = 1000;  // Each call could double it.
@@ -134,6 +135,7 @@ class DataTracer {
       bindings[static_cast<std::size_t>(Placeholder::key)] = key.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::value)] = value.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::result)] = result;
+      if (is_of_feed) bindings[static_cast<std::size_t>(Placeholder::id)] = kIdOfChange;
       // A message does not say who has caused it.
       if (timing == Timing::message)
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
@@ -213,7 +215,7 @@ class DataTracer {
                           .is_awaited = call.is_awaited,
                           .is_optional = call.share < 1 || call.is_cached || call.action.fallback});
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
-        own.function = Function::send;
+        std::tie(own.function, own.is_of_feed) = std::pair(Function::send, true);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function != Function::call || !is_users(*own.service)) uses_.push_back(own);
       make_call(call, own, flow);

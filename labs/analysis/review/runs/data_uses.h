@@ -8,6 +8,8 @@ namespace review {
 
 // Stands for a result that is new each time, such as that of a counter. `{result}` is one that was read.
 inline constexpr std::string_view kNewNumber = "{number}";
+// The `{id}` behind a change feed. It is not that of the request, and a change that comes again has a new one.
+inline constexpr std::string_view kIdOfChange = "{number}.{number}";
 
 // One call or message on the way from the origin of a request to a use of data.
 struct Hop {

@@ -66,6 +66,18 @@ TEST(RuleProof, AStoreThatForgetsWritesMayCountItsOwnRetry) {
   EXPECT_EQ(outcome("shard", ", settings = { to.db.retry.attempts = 1 }"), "proved");
 }
 
+TEST(RuleProof, AChangeThatComesAgainHasANewId) {
+  const Design design =
+      small_design("",
+                   api("on.pay = 'orders.put order:{id}'") +
+                       "{ name = 'worker', kind = 'service', on.'orders.changes' = '" + kOnce +
+                       "add charged 1' }, { name = 'orders', kind = 'raft' }, { name = 'db', kind "
+                       "= 'database' }",
+                   {{"rules", "each pay adds 1 to charged"}});
+  const auto gap = gap_in_proof({&design.system}, design.requirements.rules.at(0));
+  EXPECT_TRUE(program::has(gap.value().clause, "change feed"));
+}
+
 TEST(Isolation, MustFitWhatTheHandlersDo) {
   const auto is_sound = [](const std::string& isolation, const std::string& steps) {
     const Design design = small_design(
