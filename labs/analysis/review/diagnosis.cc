@@ -410,6 +410,9 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   if (slow && traced == nullptr && !slow->callee.group.empty()) where = describe_distance(*slow);
   else if (is_users(hop))
     where = "The slowest requests spend their time between the users and the servers.";
+  else if (const world::Group& users = slowest_users(load);
+           std::ranges::count(users.to, hop.name) > 0)
+    where += describe_wait(load.system, users, hop);
   return {.weakness = {Type::slow_path, hop.name, where + example, point.run},
           .suspects = {stores.begin(), stores.end()}};
 }

@@ -65,6 +65,18 @@ TEST(NamedCause, IsTheDistanceToAStore) {
                                    {})));
 }
 
+TEST(NamedCause, IsTheDistanceOfAFewUsers) {
+  EXPECT_TRUE(ends_as(
+      Status::missed, "Sydney",
+      design_of(
+          "group = [{ name = 'us', kind = 'users', to = ['api'], place = ['us-east-1'], "
+          "settings.rate = 199.5 }, "
+          "{ name = 'au', kind = 'users', to = ['api'], place = ['ap-southeast-2'], settings.rate "
+          "= 0.5 }, " +
+              api("place = ['us-east-1'], on.view = 'work 1ms'") + "]",
+          {{"load", "200/s"}, {"latency", "p99 < 100ms"}, {"users", "Virginia and Sydney"}})));
+}
+
 TEST(NamedCause, IsATimerThatHoldsTheWorkersAndNotATimeout) {
   const Report report = quick_review(small_design(
       "", api("settings.workers = 1, on.view = 'work 2ms', on.every-60s = 'work 3s'"), {}));
