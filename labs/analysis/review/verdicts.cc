@@ -300,6 +300,20 @@ std::string scope_of_consistency(const Design& design, std::size_t runs) {
   return scope;
 }
 
+// Users who contend soon overwrite a lost write, and so a search may miss what a plain read back shows.
+std::optional<Judgment> judge_lost_writes(Examination& examination) {
+  const Design& design = examination.design();
+  const auto risk = loss_before_read(design.system, *design.requirements.consistency);
+  if (!risk || design.requirements.consistency < Consistency::read_your_writes ||
+      !examination.usual().point.holds)
+    return std::nullopt;
+  const auto loss = find_lost_write(examination.runner(), examination.baseline(), risk->group);
+  if (!loss) return std::nullopt;
+  Judgment missed = missed_for({*loss}, "lost writes", 1);
+  missed.verdict.sentence += " Their writers then read older values. " + risk->advice;
+  return missed;
+}
+
 Judgment judge_consistency(Examination& examination) {
   const Design& design = examination.design();
   // To its user, a request is one operation, which takes effect at one moment.
@@ -330,6 +344,7 @@ Judgment judge_consistency(Examination& examination) {
       missed.verdict.sentence = doubt.clause + ". " + missed.verdict.sentence;
       return missed;
     }
+  if (const auto missed = judge_lost_writes(examination)) return *missed;
   const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
                             ", in " + strings::format_integer(search.runs, "run") +
                             " with random faults";

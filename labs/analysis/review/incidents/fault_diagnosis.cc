@@ -231,6 +231,17 @@ Cause diagnose_loss(const world::System& system, const Trial& trial) {
                        loss.run}};
 }
 
+std::optional<Cause> find_lost_write(Runner& runner, const Baseline& baseline,
+                                     const std::string& group) {
+  for (const Fault& fault : faults_of(baseline.warm->world(), FaultType::node_dies)) {
+    if (fault.target != group || baseline.write_rate == 0) continue;
+    Trial trial{.fault = fault, .impact = try_fault(baseline, fault)};
+    trial.loss = count_lost_writes(runner, baseline.design, baseline, fault, trial.impact);
+    if (trial.loss->lost > 0) return diagnose_loss(baseline.design.system, trial);
+  }
+  return std::nullopt;
+}
+
 Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial) {
   const auto& [fault, impact, loss] = trial;
   const world::Group& target = *baseline.warm->system().find(fault.target);

@@ -21,6 +21,9 @@ std::string describe_later_risk(const Trial& trial);  // Likewise, for one that 
 // For a lost node, zone or region, or a partition, from which the users have recovered late or never.
 Cause diagnose_outage(const Baseline& baseline, const Trial& trial);
 Cause diagnose_loss(const world::System& system, const Trial& trial);
+// Kills the nodes of that group one by one, until an acknowledged write is lost.
+std::optional<Cause> find_lost_write(Runner& runner, const Baseline& baseline,
+                                     const std::string& group);
 // For a group that is slow or cut off: the harm beyond the requests that need it.
 Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial);
 std::optional<Cause> diagnose_retries(const Baseline& baseline, const Spike& spike);

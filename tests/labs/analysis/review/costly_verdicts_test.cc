@@ -42,7 +42,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"transfers-by-three-phase-commit", "", "decide differently"},
     {"zone-outage-outlasts-retention", "rules", "keeps them only"},
     {"signups-beside-existing-users", "survive", "lost"},
-    {"signups-on-async-replicas", "", "may delay or lose"},
+    {"signups-on-async-replicas", "consistency", "acknowledged writes are lost"},
     {"autoscaler-drops-each-peak", "load availability", "at the peak"},
     {"job-fails-requests-only-at-the-peak", "availability", "at the peak"},
     {"busy-pages-evict-the-report", "latency", "wait for `reports`"},
