@@ -80,6 +80,7 @@ struct DataSettings {
   std::string_view history{};       // For how long it keeps the values that were overwritten.
   std::string_view tombstones{};    // For how long it remembers the keys that were deleted.
   std::string_view write_ids{};     // After so many writes to a key, a retry counts again.
+  std::string_view write_quorum{};  // How many copies confirm a write. A connection may set it too.
   std::string_view snapshots{};     // How many full copies of its store an archive keeps.
   std::string_view chain_length{};  // Each of those begins a chain of this many snapshots.
   std::string_view

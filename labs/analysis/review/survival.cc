@@ -139,10 +139,7 @@ std::optional<BlindSpot> loss_of_rare_message(const world::System& system, Outag
 std::string doubt_about_rare_writes(const world::System& system) {
   const DataUses uses = trace_data(system);
   for (const DataUse& write : uses) {
-    if (!write.writes() || write.is_volatile() || !write.store->kind->has_local_store ||
-        !write.store->kind->leading_role.empty() ||
-        write.store->kind->descriptor.properties.contains(core::Property::linearizable))
-      continue;
+    if (!write.writes() || write.is_volatile() || !is_leaderless(*write.store)) continue;
     if (std::ranges::all_of(uses, [&](const DataUse& other) {
           return !other.writes() || other.store != write.store || is_seldom_under_way(uses, other);
         }))
@@ -237,7 +234,11 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   for (const auto find : {loss_of_rare_message, loss_in_other_shards})
     if (const std::optional<BlindSpot> loss = find(design.system, outage))
       return loss->clause + ". " + loss->advice;
-  return types.front() != FaultType::restart ? doubt_about_rare_writes(design.system) : "";
+  if (types.front() == FaultType::restart) return "";
+  if (std::string doubt = doubt_about_rare_writes(design.system); !doubt.empty()) return doubt;
+  const auto loss =
+      loss_of_write_quorum(design.system, design.requirements.survival->is_of_two_nodes ? 2 : 1);
+  return loss ? loss->clause + ". " + loss->advice : "";
 }
 
 }  // namespace

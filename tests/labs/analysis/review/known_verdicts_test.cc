@@ -367,6 +367,8 @@ const KnownDesign kKnownDesigns[] = {
     {"undo-drops-the-whole-set", "", "needs no `undo`"},
     {"claim-is-swept-at-night", "", "Use a lock"},
     {"header-stops-at-the-topic", "", "`legacy`"},
+    {"timer-writes-to-one-replica", "", "Raise `w` to 2"},
+    {"both-confirming-replicas-die", "", "Raise `w` to 3"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
