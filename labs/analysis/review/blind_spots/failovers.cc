@@ -97,7 +97,10 @@ bool is_leaderless(const world::Group& store) {
 
 std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop& hop,
                                           Outage outage) {
-  if (!fails_over(hop.callee)) return std::nullopt;
+  if (hop.callee == nullptr) return std::nullopt;
+  // A caller that does not wait for its only broker loses messages in a restart.
+  if (!fails_over(hop.callee))
+    return hop.callee->contract.offer.is_topic() ? loss_by_caller(system, hop) : std::nullopt;
   const core::Guarantee* const promise = promise_of_companion(system, *hop.callee);
   if (promise != nullptr && promise->holds) return std::nullopt;
   std::optional<BlindSpot> loss = loss_by_own_settings(*hop.callee);
