@@ -61,7 +61,8 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
              return may_cover(rule, change.key.pattern);
            });
   };
-  if (std::ranges::none_of(steps, is_up_to_handler)) return gap_in_stores(steps);
+  if (auto gap = gap_in_stores(steps); gap || std::ranges::none_of(steps, is_up_to_handler))
+    return gap;
   if (const auto step = std::ranges::find_if(steps, can_be_overtaken); step != steps.end())
     return explain_overtaking(step->use);
   for (const AtomicStep& step : steps)

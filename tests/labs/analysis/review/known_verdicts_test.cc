@@ -370,6 +370,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-writes-to-one-replica", "", "Raise `w` to 2"},
     {"both-confirming-replicas-die", "", "Raise `w` to 3"},
     {"timer-fires-and-forgets", "", "may lose that message"},
+    {"report-beside-three-phase", "", "decide differently"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
