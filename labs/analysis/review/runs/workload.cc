@@ -78,8 +78,10 @@ void place_users(const std::vector<world::Group*>& users,
   for (const world::Group* group : users)
     for (std::size_t i = 0; i < std::min(group->count, group->place.size()); ++i)
       present.insert(group->place[i].region);
-  if (regions.empty() || present == std::set(regions.begin(), regions.end())) return;
+  if (regions.empty()) return;
+  const bool are_places_right = present == std::set(regions.begin(), regions.end());
   for (world::Group* group : users) {
+    if (are_places_right && !group->place.empty()) continue;
     // Each node may have a cache of its own, so none is dropped. The group keeps its share of the load.
     const std::size_t unit = regions.size() * group->cluster_count();
     const double rate = offered_rate(*group);

@@ -371,6 +371,7 @@ const KnownDesign kKnownDesigns[] = {
     {"both-confirming-replicas-die", "", "Raise `w` to 3"},
     {"timer-fires-and-forgets", "", "may lose that message"},
     {"report-beside-three-phase", "", "decide differently"},
+    {"users-without-a-place", "latency", "Ireland"},
     {"optional-read", "consistency", "an old"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
