@@ -374,7 +374,7 @@ Judgment judge_consistency(Examination& examination) {
 // A run shows that it can happen. The step at which the proof stops shows why, and what to change.
 Judgment judge_broken_rule(const Design& design, const world::Rule& rule, Weakness weakness) {
   if (const std::optional<BlindSpot> spot = gap_in_proof({&design.system}, rule))
-    weakness.sentence += " " + spot->clause + ". " + spot->advice;
+    weakness.sentence += " " + strings::capitalize(spot->clause) + ". " + spot->advice;
   return missed_for({{.weakness = std::move(weakness)}}, "broken", 1);
 }
 
