@@ -10,6 +10,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
     {"rate-limit-fails-a-few", "load availability", "The peaks of a week"},
+    {"claim-is-swept-at-night", "", "Use a lock"},
+    {"header-stops-at-the-topic", "", "`legacy`"},
     {"bank-on-spanner", "", ""},
     {"hot-row-in-three-regions", "load latency", "row lock"},
     {"name-is-claimed-twice", "", "Make its isolation serializable"},

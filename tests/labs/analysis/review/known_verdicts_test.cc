@@ -365,8 +365,6 @@ const KnownDesign kKnownDesigns[] = {
     {"cart-is-built-on-a-fallback", "", "has not come from the store"},
     {"rollup-subtracts-first", "", "before it has added that elsewhere"},
     {"undo-drops-the-whole-set", "", "needs no `undo`"},
-    {"claim-is-swept-at-night", "", "Use a lock"},
-    {"header-stops-at-the-topic", "", "`legacy`"},
     {"timer-writes-to-one-replica", "", "Raise `w` to 2"},
     {"both-confirming-replicas-die", "", "Raise `w` to 3"},
     {"timer-fires-and-forgets", "", "may lose that message"},
