@@ -28,7 +28,6 @@ clients::ScanRows scan_keys(const Tree& tree, const std::string& from_path,
 
 void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent>& happened,
                  Index index, storage::Origin origin, storage::Outbox outbox) {
-  if (!storage::is_in_use(step)) return;
   std::map<std::string, EventType> first_events;
   for (const NodeEvent& event : happened)
     if (event.what != EventType::children) first_events.try_emplace(event.path, event.what);
@@ -38,6 +37,8 @@ void commit_keys(core::Step& step, const Tree& tree, const std::vector<NodeEvent
     // To check that a node is missing, a client creates and removes it.
     const bool never_existed = !change.value && first_event == EventType::created;
     if (change.key.empty() || never_existed) continue;
+    step.report_stored(change.key, change.value.value_or(""));
+    if (!storage::is_in_use(step)) continue;
     change.outbox = std::exchange(outbox, {});
     storage::commit(step, std::move(change));
   }
