@@ -81,6 +81,9 @@ struct DataSettings {
   std::string_view tombstones{};    // For how long it remembers the keys that were deleted.
   std::string_view write_ids{};     // After so many writes to a key, a retry counts again.
   std::string_view write_quorum{};  // How many copies confirm a write. A connection may set it too.
+  // A setting and the value with which a majority of the copies in the nearest region confirms a
+  // write, whatever `write_quorum` is.
+  std::string_view local_quorum{};
   std::string_view snapshots{};     // How many full copies of its store an archive keeps.
   std::string_view chain_length{};  // Each of those begins a chain of this many snapshots.
   std::string_view
@@ -94,7 +97,7 @@ struct DataSettings {
 // values, of which any one is enough: `isolation=read-committed isolation=read-uncommitted`.
 struct ConsistencyModes {
   std::string_view without_snapshots{};  // What a transaction has read may change meanwhile.
-  std::string_view write_skew{};         // Only the keys that a transaction writes cannot.
+  std::string_view write_skew{};         // What it reads and does not write may change.
   std::string_view split_commits{};      // Its nodes may decide one transaction differently.
   bool has_sessions = false;  // A caller can ask never to see less than it has seen before.
 };

@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
+#include "labs/analysis/review/blind_spots/write_quorums.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -135,21 +136,6 @@ std::optional<BlindSpot> loss_of_rare_message(const world::System& system, Outag
   return std::nullopt;
 }
 
-// A store without a leader may keep a write across a restart, and yet have it on one disk only.
-std::string doubt_about_rare_writes(const world::System& system) {
-  const DataUses uses = trace_data(system);
-  for (const DataUse& write : uses) {
-    if (!write.writes() || write.is_volatile() || !is_leaderless(*write.store)) continue;
-    if (std::ranges::all_of(uses, [&](const DataUse& other) {
-          return !other.writes() || other.store != write.store || is_seldom_under_way(uses, other);
-        }))
-      return "no fault has met a write to " + wording::group(write.store->name) +
-             ", which may confirm one before it has a copy. Give that write an endpoint too, so "
-             "that it is tried.";
-  }
-  return "";
-}
-
 bool is_locked_by_requests(const world::System& system, const world::Group& lock) {
   return std::ranges::any_of(system.groups, [&](world::Group group) {
     bool does = false;
@@ -234,10 +220,7 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   for (const auto find : {loss_of_rare_message, loss_in_other_shards})
     if (const std::optional<BlindSpot> loss = find(design.system, outage))
       return loss->clause + ". " + loss->advice;
-  if (types.front() == FaultType::restart) return "";
-  if (std::string doubt = doubt_about_rare_writes(design.system); !doubt.empty()) return doubt;
-  const auto loss =
-      loss_of_write_quorum(design.system, design.requirements.survival->is_of_two_nodes ? 2 : 1);
+  const auto loss = loss_of_write_quorum(design.system, *design.requirements.survival);
   return loss ? loss->clause + ". " + loss->advice : "";
 }
 

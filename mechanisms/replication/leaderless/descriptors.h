@@ -36,7 +36,7 @@ inline constexpr core::Descriptor kDynamo{
                       .caption = "hints",
                       .limit = 10,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
-    .data = {.tombstones = "tombstone_grace", .write_quorum = "w"},
+    .data = {.tombstones = "tombstone_grace", .write_quorum = "w", .local_quorum = "quorum=local"},
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
     .why_no_scans = "it places keys by their hash, and has a quorum only for one key at a time",

@@ -3,7 +3,6 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
-#include "labs/text/format.h"
 
 namespace review {
 namespace {
@@ -63,18 +62,6 @@ const core::Guarantee* promise_of_companion(const world::System& system,
   return nullptr;
 }
 
-// So many nodes have a write when that caller gets its answer.
-double confirming_copies(const world::System& system, const Hop& hop) {
-  const std::string_view quorum = hop.callee->kind->descriptor.data.write_quorum;
-  if (quorum.empty()) return 1;
-  for (const OwnSetting& own : own_settings(system))
-    if (double copies = 0; own.group == hop.caller && own.callee == hop.callee &&
-                           own.declared->name == quorum && core::parse(own.value, copies) &&
-                           copies > 0)
-      return copies;
-  return number_of(*hop.callee, quorum);
-}
-
 bool is_sent_as_message(const DataUse& use) {
   return !std::ranges::all_of(use.path, &Hop::is_awaited);
 }
@@ -89,11 +76,6 @@ std::optional<BlindSpot> loss_of_original(const world::System& system, const Dat
 }
 
 }  // namespace
-
-bool is_leaderless(const world::Group& store) {
-  return store.kind->has_local_store && store.kind->leading_role.empty() &&
-         !store.kind->descriptor.properties.contains(core::Property::linearizable);
-}
 
 std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop& hop,
                                           Outage outage) {
@@ -136,23 +118,6 @@ std::optional<BlindSpot> loss_in_other_shards(const world::System& system, Outag
     if ((use.writes() || use.function == core::Function::send) && use.store != nullptr &&
         use.store->copies() < static_cast<double>(use.store->count))
       if (auto loss = loss_in_failover(system, use.path.back(), outage)) return loss;
-  return std::nullopt;
-}
-
-std::optional<BlindSpot> loss_of_write_quorum(const world::System& system, std::size_t dead_nodes) {
-  for (const DataUse& write : trace_data(system)) {
-    if (!write.writes() || write.is_volatile() || !is_leaderless(*write.store)) continue;
-    const double copies = confirming_copies(system, write.path.back());
-    if (copies > static_cast<double>(dead_nodes)) continue;
-    const std::string quorum(write.store->kind->descriptor.data.write_quorum);
-    return spot_at(
-        write,
-        "has its writes to " + wording::group(write.store->name) + " confirmed by only " +
-            strings::format_integer(static_cast<std::uint64_t>(copies), "node"),
-        quorum.empty()
-            ? "Use a store that waits for its copies."
-            : "Raise " + wording::group(quorum) + " to " + std::to_string(dead_nodes + 1) + ".");
-  }
   return std::nullopt;
 }
 

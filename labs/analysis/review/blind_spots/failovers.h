@@ -21,10 +21,6 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
 // In a group that divides its keys, of which the trials have met only some.
 std::optional<BlindSpot> loss_in_other_shards(const world::System& system, Outage outage);
 
-bool is_leaderless(const world::Group& store);
-// A store without a leader has no failover, but loses a write if all the nodes that have confirmed it die.
-std::optional<BlindSpot> loss_of_write_quorum(const world::System& system, std::size_t dead_nodes);
-
 // Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
 std::optional<BlindSpot> split_commit(const world::Group& store);
 std::optional<BlindSpot> split_commit(const world::System& system);  // In any of its stores.

@@ -240,7 +240,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"nightly-lag-outlasts-the-run", "rules", "behind"},
     {"topic-overflows-at-the-peak", "rules", "dies at the peak"},
     {"feed-of-growing-values", "load", "each disk"},
-    {"timer-write-on-one-disk", "", "no fault has met a write"},
+    {"timer-write-on-one-disk", "", "confirmed by only 1 node"},
     {"seats-are-freed", "", "Once all are"},
     {"upgrades-outnumber-downgrades", "", "Once all are"},
     {"few-keys-fit-the-cache", "", "Once all are"},
