@@ -23,23 +23,27 @@ bool has_effect(const DataUse& use) {
 // A handler marks its request as seen, and only then does its work. After a crash, the mark turns the
 // second attempt away. A user who is declined knows of that, but not one whose work is skipped.
 bool is_early_mark(const world::System& system, const DataUses& uses, const DataUse& mark) {
-  const auto depends_on_it = [&](const DataUse& later) {
-    if (mark.timing == Timing::awaited)
-      return later.action.is_conditional() && later.action.uses_result() &&
-             (std::ranges::count(later.guards, mark.key) > 0 ||
-              (later.source && uses[*later.source].meets(mark)));
-    return mark.function == Function::create || later.action.is_conditional() ||
-           std::ranges::count(mark.guards, mark.key) > 0;
+  const auto is_skipped = [&](const DataUse& later) {
+    return later.action.is_conditional() && later.action.uses_result() &&
+           (std::ranges::count(later.guards, mark.key) > 0 ||
+            (later.source && uses[*later.source].meets(mark)));
   };
-  return mark.timing != Timing::timer && !mark.is_volatile() && mark.has_new_keys() &&
-         std::any_of(&mark + 1, uses.data() + uses.size(),
-                     [&](const DataUse& later) {
-                       return later.request == mark.request && has_effect(later) &&
-                              later.step != mark.step &&
-                              (later.service == mark.service || mark.precedes(later)) &&
-                              depends_on_it(later);
-                     }) &&
-         !repeats_of(system, mark.path).empty();
+  const auto depends_on_it = [&](const DataUse& later) {
+    if (mark.timing == Timing::awaited) return is_skipped(later);
+    return mark.function == Function::create || std::ranges::count(mark.guards, mark.key) > 0 ||
+           (mark.has_new_keys() ? later.action.is_conditional() : is_skipped(later));
+  };
+  // A counter lets the second attempt through, unless it is that of one request.
+  if (mark.timing == Timing::timer || mark.is_volatile() ||
+      (mark.function == Function::add && !mark.has_new_keys()))
+    return false;
+  // On a key that requests share, the next request is the second attempt.
+  const bool comes_again = !mark.has_new_keys() || !repeats_of(system, mark.path).empty();
+  return comes_again &&
+         std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
+           return later.request == mark.request && has_effect(later) && later.step != mark.step &&
+                  (later.service == mark.service || mark.precedes(later)) && depends_on_it(later);
+         });
 }
 
 // Until a later step has stored what it has read, that value is only in the memory of one node.

@@ -33,5 +33,49 @@ TEST(WriteQuorum, MustOutnumberTheVictimsAmongTheReplicas) {
   EXPECT_EQ(advice(two, "n = 6, w = 6, quorum = 'local'", "one region"), "Remove `quorum=local`.");
 }
 
+// `api` has the handler `save`, and the queue `q` leads to `worker`.
+std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
+  const Design design = small_design(
+      "",
+      api("on.save = '" + save + "'") +
+          "{ name = 'db', kind = 'database' }, { name = 'cache', kind = 'cache' }, "
+          "{ name = 'q', kind = 'queue' }, { name = 'worker', kind = 'service', on.'q.m' = '" +
+          work + "' }",
+      {});
+  const std::vector<BlindSpot> spots = losses_between_steps(design.system);
+  return spots.empty() ? "none" : spots.front().clause;
+}
+
+TEST(StepOrder, AMarkOnAnyKeyMustNotComeBeforeItsWork) {
+  const auto in_worker = [](const std::string& work) {
+    return loss_between_steps("q.publish m", work);
+  };
+  for (const std::string mark : {"db.create seen:{id}", "db.create seen:{key}",
+                                 "db.txn expect state:{key} new put state:{key} done"})
+    EXPECT_TRUE(program::has(in_worker(mark + "; db.put mail:{key}"), "before its work")) << mark;
+  EXPECT_EQ(in_worker("db.put mail:{key}; db.create seen:{key}"), "none");
+  EXPECT_EQ(in_worker("db.put row:{key}; db.put mail:{key} when {value}=paid"), "none");
+  EXPECT_EQ(in_worker("db.txn get k0 require 1 add k0 -1; db.put order:{id}"), "none");
+
+  EXPECT_TRUE(
+      program::has(loss_between_steps("db.get done:{key}; db.put done:{key} 1 unless {result}=1; "
+                                      "db.put mail:{key} unless {result}=1"),
+                   "before its work"));
+  // This user is declined, and knows of it.
+  EXPECT_EQ(loss_between_steps("db.create name:{key}; db.put profile:{key}"), "none");
+}
+
+TEST(StepOrder, AValueMustBeCopiedBeforeItIsReset) {
+  EXPECT_TRUE(program::has(loss_between_steps("db.get c; db.put c 0; db.put old:{id} {result}"),
+                           "resets `c`"));
+  EXPECT_EQ(loss_between_steps("db.get c; db.put old:{id} {result}; db.put c 0"), "none");
+}
+
+TEST(StepOrder, AWriteMustNotBeBuiltOnACachedValue) {
+  EXPECT_TRUE(program::has(
+      loss_between_steps("db.get {key} via cache; db.put {key} {result}+{value} via cache"),
+      "has not come from the store"));
+}
+
 }  // namespace
 }  // namespace review

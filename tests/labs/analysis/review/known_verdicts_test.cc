@@ -370,7 +370,8 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-fires-and-forgets", "", "may lose that message"},
     {"report-beside-three-phase", "", "decide differently"},
     {"users-without-a-place", "latency", "Ireland"},
-    {"optional-read", "consistency", "an old"}};
+    {"optional-read", "consistency", "an old"},
+    {"welcome-once-per-user", "", "before its work"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
