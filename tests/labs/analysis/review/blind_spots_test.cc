@@ -77,5 +77,18 @@ TEST(StepOrder, AWriteMustNotBeBuiltOnACachedValue) {
       "has not come from the store"));
 }
 
+TEST(Survival, IsInDoubtIfRequestsOverwriteEachOthersUpdates) {
+  const auto design = [](const std::string& steps, const std::string& survive) {
+    return small_design(
+        "keys.count = 5",
+        api("on.save = '" + steps + "'") + "{ name = 'db', kind = 'raft', count = 3 }",
+        {{"load", "20/s"}, {"survive", survive}});
+  };
+  const std::string rewrite = "db.get {key}; db.put {key} {value} unless {result}={value}";
+  EXPECT_TRUE(ends_as(Status::not_measured, "can be overwritten", design(rewrite, "a restart")));
+  EXPECT_TRUE(ends_as(Status::met, "", design(rewrite, "a restart, may lose writes")));
+  EXPECT_TRUE(ends_as(Status::met, "", design("db.get {key}; db.put {key} {value}", "a restart")));
+}
+
 }  // namespace
 }  // namespace review
