@@ -547,8 +547,13 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
     const bool excludes_others =
         claim.function == Function::create ||
         (claim.writes() && std::ranges::count(claim.guards, claim.key) > 0);
-    if (!excludes_others || claim.has_new_keys() || claim.is_volatile()) continue;
-    bool is_given_back = false, is_swept = false;
+    if (!excludes_others || claim.has_new_keys() || claim.store == nullptr) continue;
+    const auto lasts_too_long = [&](const Period& ttl) {
+      return ttl.group == claim.store->name && ttl.length > patience;
+    };
+    bool is_given_back = false,
+         is_swept =
+             claim.is_volatile() && std::ranges::none_of(cache_lifetimes(system), lasts_too_long);
     for (const DataUse& use : uses) {
       if (!use.writes() || use.step == claim.step || !use.meets(claim) ||
           (use.function != Function::del && claim.function == Function::create))

@@ -371,7 +371,8 @@ const KnownDesign kKnownDesigns[] = {
     {"report-beside-three-phase", "", "decide differently"},
     {"users-without-a-place", "latency", "Ireland"},
     {"optional-read", "consistency", "an old"},
-    {"welcome-once-per-user", "", "before its work"}};
+    {"welcome-once-per-user", "", "before its work"},
+    {"setnx-lock", "", "leaves `busy` behind"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
