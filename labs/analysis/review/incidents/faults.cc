@@ -233,6 +233,10 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
     const auto needs_it = [&](const world::Group& caller) {
       return cannot_do_without(caller, group);
     };
+    if (group.kind->has_local_store && group.copies() == 1 && group.count > 1 &&
+        std::ranges::find_first_of(victims, nodes) != victims.end() &&
+        std::ranges::any_of(system.groups, needs_it))
+      return group.name;
     if (group.shards < 2 ||
         !(group.kind->has_local_store || std::ranges::any_of(system.groups, needs_it)))
       continue;

@@ -372,7 +372,8 @@ const KnownDesign kKnownDesigns[] = {
     {"users-without-a-place", "latency", "Ireland"},
     {"optional-read", "consistency", "an old"},
     {"welcome-once-per-user", "", "before its work"},
-    {"setnx-lock", "", "leaves `busy` behind"}};
+    {"setnx-lock", "", "leaves `busy` behind"},
+    {"job-needs-a-late-node", "", "all of `warehouse`"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
