@@ -510,8 +510,15 @@ std::string premise_of_keys(const Design& design) {
   std::vector<std::string> stores;
   std::uint64_t keys = 0;
   const world::System filled = system_with_data(design);
+  const DataUses uses = trace_data(filled);
   for (const world::Group& store : filled.groups) {
-    if (store.preload <= design.system.find(store.name)->preload) continue;
+    const auto reads_it = [&](const DataUse& use) {
+      return use.store == &store && use.reads() &&
+             (use.searches() || can_be_same_key(use.key, "{key}"));
+    };
+    if (store.preload <= design.system.find(store.name)->preload ||
+        std::ranges::none_of(uses, reads_it))
+      continue;
     stores.push_back(wording::group(store.name));
     keys = store.preload;
   }
