@@ -127,15 +127,6 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                 slowest.run)};
 }
 
-// No fault is likely to hit the moment after a rare message.
-std::optional<BlindSpot> loss_of_rare_message(const world::System& system, Outage outage) {
-  const DataUses uses = trace_data(system);
-  for (const DataUse& use : uses)
-    if (use.function == core::Function::send && is_seldom_under_way(uses, use))
-      if (auto loss = loss_in_failover(system, use.path.back(), outage)) return loss;
-  return std::nullopt;
-}
-
 bool is_locked_by_requests(const world::System& system, const world::Group& lock) {
   return std::ranges::any_of(system.groups, [&](world::Group group) {
     bool does = false;
@@ -227,13 +218,12 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
   if (design.requirements.survival->may_lose_writes) return "";
-  const Outage outage = types.back() == FaultType::node_dies || types.back() == FaultType::restart
+  const Outage outage = types.front() == FaultType::restart ? Outage::restart
+                        : types.back() == FaultType::node_dies || types.back() == FaultType::restart
                             ? Outage::of_one_node
                             : Outage::any;
-  for (const auto find : {loss_of_rare_message, loss_in_other_shards})
-    if (const std::optional<BlindSpot> loss = find(design.system, outage))
-      return loss->clause + ". " + loss->advice;
-  const auto loss = loss_of_write_quorum(design.system, *design.requirements.survival);
+  std::optional<BlindSpot> loss = loss_of_any_write(design.system, outage);
+  if (!loss) loss = loss_of_write_quorum(design.system, *design.requirements.survival);
   return loss ? loss->clause + ". " + loss->advice : "";
 }
 

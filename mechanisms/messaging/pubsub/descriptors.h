@@ -5,7 +5,11 @@
 
 namespace descriptors {
 
-inline constexpr std::array kTopicBrokerRemedies{remedies::kBecomeLog};
+inline constexpr std::array kTopicBrokerRemedies{
+    core::Remedy{.title = "Let {} keep the messages of a subscriber that is away",
+                 .cures = {core::Weakness::lost_writes},
+                 .callers = "durable=true"},
+    remedies::kBecomeLog};
 inline constexpr core::Descriptor kTopicBroker{
     .name = "topic-broker",
     .title = "Topic broker",

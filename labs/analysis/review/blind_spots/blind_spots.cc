@@ -1,6 +1,7 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 
 #include "labs/analysis/review/blind_spots/alternatives.h"
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
@@ -492,6 +493,8 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::durable, spots);
   if (const auto choice = choice_not_to_write(system)) spots.push_back(*choice);
+  for (const DataUse& use : trace_data(system))
+    if (const auto buffered = loss_in_buffers(use)) spots.push_back(*buffered);
   std::ranges::move(losses_between_steps(system), std::back_inserter(spots));
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
@@ -499,14 +502,6 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
     if (use.store == nullptr && is_read_again(uses, use) && is_mere_copy(uses, use))
       spots.push_back(spot_at(use, "reads a copy in its memory, which a crash empties",
                               "Read from the store, `via` a cache."));
-    if (is_seldom_under_way(uses, use) && !use.is_volatile() &&
-        !guarantees(*use.store, core::Property::durable))
-      spots.push_back(spot_at(use,
-                              (use.timing == Timing::timer ? "has a timer that writes to "
-                                                           : "only sometimes writes to ") +
-                                  wording::group(use.store->name) +
-                                  ", which does not promise to keep a write",
-                              "Use a store that does."));
   }
   return certain_first(std::move(spots));
 }

@@ -36,28 +36,36 @@ std::optional<BlindSpot> loss_by_own_settings(const world::Group& group) {
       advice};
 }
 
-std::optional<BlindSpot> loss_by_caller(const world::System& system, const Hop& hop) {
+bool subscribes_to(const world::Group& group, const world::Group& broker) {
+  return std::ranges::any_of(group.connections, [&](const core::Connection& line) {
+    return line.subscribes && line.group == broker.name;
+  });
+}
+
+// The sender of a message may not wait for its copies, and a subscriber may not have it kept.
+std::optional<BlindSpot> loss_by_connection(const world::System& system, const Hop& hop) {
   for (const core::Remedy& remedy : remedies_for_lost_writes(*hop.callee))
     for (const OwnSetting& own : own_settings(system))
       if (const std::string name = own.declared->name + "=";
-          own.group == hop.caller && own.callee == hop.callee && mentions(remedy.callers, name) &&
-          !mentions(remedy.callers, name + own.value))
-        return BlindSpot{hop.callee->name,
-                         "a crash of " + wording::group(hop.callee->name) +
-                             " may lose that message, since it is confirmed before it has a copy",
-                         "Remove " + wording::group(own.full_name()) + "."};
+          own.callee == hop.callee &&
+          (own.group == hop.caller || subscribes_to(*own.group, *hop.callee)) &&
+          mentions(remedy.callers, name) && !mentions(remedy.callers, name + own.value))
+        return BlindSpot{
+            hop.callee->name,
+            "a crash may lose that message on its way through " + wording::group(hop.callee->name),
+            "Remove " + wording::group(own.full_name()) + "."};
   return std::nullopt;
 }
 
 // What the companion that decides its failovers says about them. Null if it says nothing.
-const core::Guarantee* promise_of_companion(const world::System& system,
-                                            const world::Group& group) {
+const core::Guarantee* promise_of_companion(const world::System& system, const world::Group& group,
+                                            core::Property property) {
   for (const world::Group& companion : system.groups) {
     if (companion.kind->name != group.kind->descriptor.companion.kind ||
         std::ranges::count(companion.to, group.name) == 0)
       continue;
     for (const core::Guarantee& guarantee : companion.contract.offer.guarantees)
-      if (guarantee.property == core::Property::durable) return &guarantee;
+      if (guarantee.property == property) return &guarantee;
   }
   return nullptr;
 }
@@ -82,11 +90,12 @@ std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop
   if (hop.callee == nullptr) return std::nullopt;
   // A caller that does not wait for its only broker loses messages in a restart.
   if (!fails_over(hop.callee))
-    return hop.callee->contract.offer.is_topic() ? loss_by_caller(system, hop) : std::nullopt;
-  const core::Guarantee* const promise = promise_of_companion(system, *hop.callee);
+    return hop.callee->contract.offer.is_topic() ? loss_by_connection(system, hop) : std::nullopt;
+  const core::Guarantee* const promise =
+      promise_of_companion(system, *hop.callee, core::Property::durable);
   if (promise != nullptr && promise->holds) return std::nullopt;
   std::optional<BlindSpot> loss = loss_by_own_settings(*hop.callee);
-  if (!loss) loss = loss_by_caller(system, hop);
+  if (!loss) loss = loss_by_connection(system, hop);
   if (!loss && outage == Outage::any && promise != nullptr)
     loss = BlindSpot{hop.callee->name, promise->reason, "Change that."};
   return loss;
@@ -99,12 +108,33 @@ std::optional<BlindSpot> loss_in_brokers(const world::System& system, const Data
   return std::nullopt;
 }
 
+std::optional<BlindSpot> loss_in_buffers(const DataUse& write) {
+  for (const Hop& hop : write.path) {
+    if (!write.writes() || hop.callee == nullptr || !is_cache(*hop.callee) ||
+        hop.callee->connections.empty())
+      continue;
+    const std::vector<core::Guarantee>& inherited = hop.callee->connections[0].offer.guarantees;
+    for (const core::Guarantee& own : hop.callee->contract.offer.guarantees)
+      if (own.property == core::Property::durable && !own.holds &&
+          std::ranges::count(inherited, own.reason, &core::Guarantee::reason) == 0)
+        return BlindSpot{hop.callee->name, own.reason + ", so its crash loses that write",
+                         "Let it write through.", /*is_certain=*/true};
+  }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> loss_on_the_way(const world::System& system, const DataUse& use) {
+  const std::optional<BlindSpot> loss = loss_in_brokers(system, use);
+  return loss ? loss : loss_in_buffers(use);
+}
+
 std::optional<BlindSpot> loss_before_read(const world::System& system, Consistency required) {
   const DataUses uses = trace_data(system);
   for (const DataUse& write : uses) {
     const auto reads_it = [&](const DataUse& read) { return read.reads() && read.meets(write); };
     if (!write.writes() || std::ranges::none_of(uses, reads_it)) continue;
     std::optional<BlindSpot> loss = loss_in_brokers(system, write);
+    if (!loss && required > Consistency::eventual) loss = loss_in_buffers(write);
     if (!loss && (required > Consistency::eventual || is_sent_as_message(write)))
       loss = loss_in_failover(system, write.path.back());
     if (!loss && is_sent_as_message(write)) loss = loss_of_original(system, uses, write);
@@ -113,11 +143,17 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
   return std::nullopt;
 }
 
-std::optional<BlindSpot> loss_in_other_shards(const world::System& system, Outage outage) {
-  for (const DataUse& use : trace_data(system))
-    if ((use.writes() || use.function == core::Function::send) && use.store != nullptr &&
-        use.store->copies() < static_cast<double>(use.store->count))
-      if (auto loss = loss_in_failover(system, use.path.back(), outage)) return loss;
+std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage outage) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    if (use.store == nullptr || (!use.writes() && use.function != core::Function::send)) continue;
+    // Whether a restart causes a failover shows in the trials, if they meet that write.
+    const bool is_tried = outage == Outage::restart && fails_over(use.store) &&
+                          use.store->copies() >= static_cast<double>(use.store->count) &&
+                          !is_seldom_under_way(uses, use);
+    if (auto loss = loss_in_failover(system, use.path.back(), outage); loss && !is_tried)
+      return loss;
+  }
   return std::nullopt;
 }
 

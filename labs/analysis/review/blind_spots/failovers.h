@@ -6,20 +6,25 @@
 
 namespace review {
 
-// A companion's care matters only if it can miss a second node when it promotes one.
-enum class Outage : std::uint8_t { of_one_node, any };
+// A restart may be over before any failover. A companion's care matters only if it can miss a second
+// node when it promotes one.
+enum class Outage : std::uint8_t { restart, of_one_node, any };
 
 // Whether the store or the broker at the end of that hop may lose what it has acknowledged.
 std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop& hop,
                                           Outage outage = Outage::any);
 // Likewise for each broker on the way to that use.
 std::optional<BlindSpot> loss_in_brokers(const world::System& system, const DataUse& use);
+// A cache on the way to that write, which confirms it before its store has it.
+std::optional<BlindSpot> loss_in_buffers(const DataUse& write);
+std::optional<BlindSpot> loss_on_the_way(const world::System& system,
+                                         const DataUse& use);  // In either.
 
 // A session that has written or seen a value may not lose it. Copies that only have to converge may,
 // unless a message has taken that value elsewhere.
 std::optional<BlindSpot> loss_before_read(const world::System& system, Consistency required);
-// In a group that divides its keys, of which the trials have met only some.
-std::optional<BlindSpot> loss_in_other_shards(const world::System& system, Outage outage);
+// Each store and broker that confirms anything must promise to keep it.
+std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage outage);
 
 // Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
 std::optional<BlindSpot> split_commit(const world::Group& store);

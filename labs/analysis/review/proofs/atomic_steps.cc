@@ -94,7 +94,7 @@ void add_steps(const world::System& system, AtomicSteps& steps) {
                        .request = first_request + use.request,
                        .checks = count_checks(use),
                        .repeats = repeats_of(system, use.path),
-                       .lost_message = loss_in_brokers(system, use)});
+                       .loss_on_the_way = loss_on_the_way(system, use)});
     if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
     add_statement(use, {use.store->name, pattern_of(uses, use)}, steps[index->second].changes);
   }

@@ -54,8 +54,8 @@ struct AtomicStep {
   // The lengths of those beginnings of its path that can be repeated: by a retry, by a second delivery, or
   // by a fan-out. All that lies behind such a hop runs any number of times, and may stop anywhere.
   std::vector<std::size_t> repeats{};
-  std::optional<BlindSpot>
-      lost_message{};  // If a broker on its path may lose the one that starts it.
+  // If a broker or a cache on its path may lose the message or the write that starts it.
+  std::optional<BlindSpot> loss_on_the_way{};
 
   bool is_of_handler() const;
   bool is_final()

@@ -177,7 +177,7 @@ bool adds_up(const std::vector<Contribution>& all, std::size_t request, const Am
 
 std::optional<BlindSpot> find_loss_in_failover(const AtomicStep& step) {
   const DataUse& use = step.use;
-  if (step.lost_message) return step.lost_message;
+  if (step.loss_on_the_way) return step.loss_on_the_way;
   if (use.store == nullptr || use.store->copies() <= 1 || use.function == core::Function::send ||
       guarantees(*use.store, core::Property::durable))
     return std::nullopt;

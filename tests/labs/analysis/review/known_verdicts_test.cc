@@ -228,7 +228,7 @@ const KnownDesign kKnownDesigns[] = {
     {"job-takes-the-last-workers", "survive", "until the repair"},
     {"one-link-breaks", "survive", "loses its link"},
     {"job-of-a-quarter-hour", "survive", "keeps failing"},
-    {"write-for-one-key", "", "only sometimes writes"},
+    {"write-for-one-key", "", "`audit` does not promise"},
     {"write-after-many-steps", "survive", "lost"},
     {"one-salted-key", "consistency", "read an old"},
     {"route-for-one-customer", "", "is for one key"},
@@ -373,7 +373,10 @@ const KnownDesign kKnownDesigns[] = {
     {"optional-read", "consistency", "an old"},
     {"welcome-once-per-user", "", "before its work"},
     {"setnx-lock", "", "leaves `busy` behind"},
-    {"job-needs-a-late-node", "", "all of `warehouse`"}};
+    {"job-needs-a-late-node", "", "all of `warehouse`"},
+    {"write-behind-at-once", "survive", "before it is stored"},
+    {"counted-behind-a-write-back", "", "before it is stored"},
+    {"timer-to-a-fleeting-subscriber", "", "Remove `billing.to.events.durable`"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
