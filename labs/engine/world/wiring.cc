@@ -253,9 +253,13 @@ void add_companion(System& system, std::size_t owner_index, const Kind& kind) {
 }  // namespace
 
 core::Contract contract_of(const Group& group) {
-  return group.kind->contract(
-      group.settings,
-      group_context(group.name, group.shard_size(), group.connections, declared_offer(group)));
+  std::vector<core::Connection> connections = group.connections;
+  // Each shard and each cell has companions of its own, which see only its nodes.
+  for (core::Connection& connection : connections)
+    if (!group.kind->calls_interfaces() && connection.nodes.size() >= group.cluster_count())
+      connection.nodes = core::equal_share(connection.nodes, 0, group.cluster_count());
+  return group.kind->contract(group.settings, group_context(group.name, group.shard_size(),
+                                                            connections, declared_offer(group)));
 }
 
 bool has_line(const Group& from, const Group& to) {

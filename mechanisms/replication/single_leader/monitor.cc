@@ -13,7 +13,7 @@ core::Contract MonitorSettings::contract(const core::GroupContext& group) const 
   core::Contract result{.offer = group.declared};
   for (const core::Connection& store : group.connections) {
     if (!store.offer.is_store()) continue;
-    const std::size_t nodes = store.nodes.size() / store.offer.shards / store.cells;
+    const std::size_t nodes = store.nodes.size() / store.cells;
     const bool all_have_it =
         std::ranges::any_of(store.offer.guarantees, [](const core::Guarantee& guarantee) {
           return guarantee.property == core::Property::durable && guarantee.holds;

@@ -33,6 +33,20 @@ TEST(WriteQuorum, MustOutnumberTheVictimsAmongTheReplicas) {
   EXPECT_EQ(advice(two, "n = 6, w = 6, quorum = 'local'", "one region"), "Remove `quorum=local`.");
 }
 
+TEST(Failover, AMonitorsQuorumIsThatOfOneShard) {
+  const auto is_safe = [](const std::string& quorum) {
+    const Design design = small_design(
+        "",
+        "{ name = 'api', kind = 'replica', count = 3, shards = 4, settings.mode = 'semi_sync' }, "
+        "{ kind = 'monitor', to = ['api'], shards = 4, settings.quorum = " +
+            quorum + " }",
+        {});
+    return !loss_of_any_write(design.system, Outage::any);
+  };
+  EXPECT_FALSE(is_safe("1"));
+  EXPECT_TRUE(is_safe("2"));
+}
+
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
 std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
   const Design design = small_design(
