@@ -23,6 +23,13 @@ core::Contract MonitorSettings::contract(const core::GroupContext& group) const 
                                          .property = core::Property::durable,
                                          .holds = true,
                                          .reason = "`" + group.name + "` promotes nobody"});
+    // Only the monitor that has granted a lease knows about it.
+    if (active && (lease == core::Duration{} || group.nodes > 1))
+      result.offer.guarantees.push_back(
+          {.endpoint = "failovers",
+           .property = core::Property::linearizable,
+           .reason = "`" + group.name + "` may promote a replica while the old primary of `" +
+                     store.group + "` still answers reads"});
     if (!active || all_have_it || std::max<std::size_t>(quorum, 1) + 1 >= nodes) continue;
     result.offer.guarantees.push_back(
         {.endpoint = "failovers",

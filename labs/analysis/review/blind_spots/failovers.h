@@ -26,6 +26,9 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
 // Each store and broker that confirms anything must promise to keep it.
 std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage outage);
 
+// A leader that is cut off from its peers goes on answering the callers on its side.
+std::optional<BlindSpot> read_from_old_leader(const world::System& system, Consistency required);
+
 // Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
 std::optional<BlindSpot> split_commit(const world::Group& store);
 std::optional<BlindSpot> split_commit(const world::System& system);  // In any of its stores.

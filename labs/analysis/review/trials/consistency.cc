@@ -349,6 +349,7 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
       .system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
       .judge = judge,
       .suspects_caches = stale_cache(design.system, *design.requirements.consistency).has_value(),
+      .suspects_leaders = promise != Promise::convergent,
       .runs = runs,
       .shrinks = shrinks,
       .design = design};

@@ -12,6 +12,7 @@
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/analysis/trials/fault_schedule.h"
+#include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
@@ -56,6 +57,38 @@ Episodes lose_leaders(const world::World& world) {
            {check::cut_from_peers_command(world, leaders), "heal",
             "the peers of " + who + " were out of reach"}},
           {length * 2 / 5, length, {"crash " + names, "restart " + names, who + " crashed"}}};
+}
+
+// A leader that answers reads by itself is left with one node of each group that calls it. The other nodes
+// follow its successor.
+Episodes strand_leaders(const world::World& world) {
+  const world::System& system = world.system();
+  std::set<core::NodeId> stranded, others;
+  bool has_split_callers = false;
+  for (const world::Group& store : system.groups) {
+    if (!store.kind->has_local_store || store.copies() == 1 ||
+        guarantees(store, core::Property::linearizable))
+      continue;
+    const Nodes leaders = leaders_among(world, nodes_of(system, store.name));
+    if (leaders.empty()) continue;
+    stranded.insert(leaders.begin(), leaders.end());
+    for (const world::Group& group : system.groups) {
+      if (is_users(group) || (&group != &store && !has_line(group, store))) continue;
+      const Nodes nodes = nodes_of(system, group.name);
+      others.insert(nodes.begin(), nodes.end());
+      if (!group.kind->calls_interfaces() || nodes.size() == 1) continue;
+      stranded.insert(nodes.front());
+      has_split_callers = true;
+    }
+  }
+  if (!has_split_callers) return {};
+  std::erase_if(others, [&](core::NodeId node) { return stranded.contains(node); });
+  const std::string side = selector_of(world, {stranded.begin(), stranded.end()});
+  const core::Duration length = search_length(system);
+  return {{length / 20,
+           length,
+           {"partition " + side + " | " + selector_of(world, {others.begin(), others.end()}),
+            "heal", side + " were cut off together"}}};
 }
 
 // Each cache beside its callers misses the invalidations of a moment, again and again. The users pause until those have timed
@@ -303,6 +336,8 @@ Finding run_search(Runner& runner, const Search& search) {
   patient.reaction = reaction_time(ready, servers_of(ready.system()));
   patient.has_long_outages = false;
   Finding aimed = try_aim(runner, ready, patient, lose_leaders, /*runs=*/3);
+  if (!aimed.is_broken && search.suspects_leaders)
+    aimed = try_aim(runner, ready, patient, strand_leaders, /*runs=*/3);
   // A checker sees a stale read only if the same user has written the older value too, which takes some luck.
   if (!aimed.is_broken && search.suspects_caches)
     aimed = try_aim(runner, ready, search, isolate_caches, /*runs=*/30);

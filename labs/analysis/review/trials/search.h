@@ -28,6 +28,7 @@ struct Search {
   bool prefers_stores = true;     // As victims.
   bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
   bool suspects_caches = false;   // Further runs cut them off.
+  bool suspects_leaders = false;  // Further runs leave them with some of their callers.
   std::size_t runs = 0;           // The first has no faults.
   bool shrinks = false;
   const Design& design;

@@ -371,12 +371,13 @@ const KnownDesign kKnownDesigns[] = {
     {"report-beside-three-phase", "", "decide differently"},
     {"users-without-a-place", "latency", "Ireland"},
     {"optional-read", "consistency", "an old"},
-    {"welcome-once-per-user", "", "before its work"},
-    {"setnx-lock", "", "leaves `busy` behind"},
-    {"job-needs-a-late-node", "", "all of `warehouse`"},
     {"write-behind-at-once", "survive", "before it is stored"},
     {"counted-behind-a-write-back", "", "before it is stored"},
-    {"timer-to-a-fleeting-subscriber", "", "Remove `billing.to.events.durable`"}};
+    {"timer-to-a-fleeting-subscriber", "", "Remove `billing.to.events.durable`"},
+    {"old-primary-still-reads", "consistency", "were cut off together"},
+    {"setnx-lock", "", "leaves `busy` behind"},
+    {"welcome-once-per-user", "", "before its work"},
+    {"job-needs-a-late-node", "", "all of `warehouse`"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
