@@ -127,6 +127,17 @@ void spell_out(const world::System& system, world::Group& group) {
   if (!group.owner.empty()) group.place = system.find(std::exchange(group.owner, ""))->place;
 }
 
+// A setting that both have, such as a lease, must be the same in both.
+void apply_with_companions(world::System& system, world::Group& group, std::string_view settings) {
+  apply_setting_list(group, settings);
+  for (world::Group& other : system.groups) {
+    if (!is_companion_of(group, other)) continue;
+    const core::SettingValues before = other.settings;
+    apply_setting_list(other, settings);
+    if (other.settings != before) spell_out(system, other);
+  }
+}
+
 void change_kind(world::System& system, world::Group& group, const world::Kind& kind) {
   const world::Group old = group;
   group.kind = &kind;
@@ -382,7 +393,7 @@ std::string apply_change(const Change& change, Design& design) try {
   if (remedy.is_across_regions && (group->place.size() < 2 || !spans_regions(system))) return "";
   const bool adds_spares = remedy.action == Action::spare || remedy.action == Action::replicate;
   if (adds_spares && group->shard_size() < remedy.nodes) spell_out(system, *group);
-  apply_setting_list(*group, remedy.settings);
+  apply_with_companions(system, *group, remedy.settings);
   const std::string deadline = core::text(fitting_deadline(design));
   const std::string callers =
       strings::replace_all(std::string(remedy.callers), "{deadline}", deadline);

@@ -18,6 +18,9 @@ inline constexpr std::array kReplicaRemedies{
     core::Remedy{.title = "Read from the primary of {}",
                  .cures = {core::Weakness::stale_reads},
                  .callers = "read_from=primary"},
+    core::Remedy{.title = "Let the primary of {} serve only under a lease",
+                 .cures = {core::Weakness::stale_reads},
+                 .settings = "lease=500ms lease_replicas=1"},
     remedies::kBecomeRaft,
     remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kReplica{

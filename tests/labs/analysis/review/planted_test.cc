@@ -20,9 +20,13 @@ Design with_its_requirements(std::string_view sound, std::string_view system) {
 
 TEST(SoundSystems, RaiseNoAlarm) {
   for (const std::string_view sound : {kCachedStore, kOrders, kShards}) {
-    const std::string with_outbox =
-        strings::replace_all(std::string(sound), "publish sold", "publish sold via outbox");
-    const Report report = run_review(with_its_requirements(sound, with_outbox));
+    std::string system(sound);
+    for (const auto& [careless, careful] :
+         {std::pair{"publish sold", "publish sold via outbox"},
+          {"\"semi_sync\"", "\"semi_sync\", lease = \"500ms\", lease_replicas = 1"},
+          {"quorum = 2", "quorum = 2, lease = \"500ms\""}})
+      system = strings::replace_all(system, careless, careful);
+    const Report report = run_review(with_its_requirements(sound, system));
     EXPECT_TRUE(report.passes()) << summary_of(report);
     EXPECT_TRUE(report.weaknesses.empty()) << summary_of(report);
   }
