@@ -81,6 +81,7 @@ struct DataSettings {
   std::string_view tombstones{};    // For how long it remembers the keys that were deleted.
   std::string_view write_ids{};     // After so many writes to a key, a retry counts again.
   std::string_view write_quorum{};  // How many copies confirm a write. A connection may set it too.
+  std::string_view read_quorum{};   // Likewise, how many answer a read.
   // A setting and the value with which a majority of the copies in the nearest region confirms a
   // write, whatever `write_quorum` is.
   std::string_view local_quorum{};
@@ -99,7 +100,12 @@ struct ConsistencyModes {
   std::string_view without_snapshots{};  // What a transaction has read may change meanwhile.
   std::string_view write_skew{};         // What it reads and does not write may change.
   std::string_view split_commits{};      // Its nodes may decide one transaction differently.
-  bool has_sessions = false;  // A caller can ask never to see less than it has seen before.
+  std::string_view stand_ins{};          // Other nodes than its replicas may confirm a write.
+  // These are settings of a connection to it.
+  std::string_view own_writes{};       // A user never sees less than they have written,
+  std::string_view monotonic_reads{};  // or than they have seen before.
+  std::string_view causal{};           // Nor less than what has led to that.
+  std::string_view leader_reads{};  // Only a node that takes itself for the leader answers a read.
 };
 
 // A kind's part in a store whose shards are assigned to nodes by a central driver.

@@ -3,8 +3,8 @@
 #include <cmath>
 
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
-#include "labs/analysis/review/blind_spots/write_quorums.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"

@@ -27,7 +27,9 @@ inline constexpr core::Descriptor kMultiLeader{
                       .caption = "unreplicated",
                       .limit = 100,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
-    .consistency = {.has_sessions = true},
+    .consistency = {.own_writes = "session=all session=read_your_writes",
+                    .monotonic_reads = "session=all session=monotonic_reads",
+                    .causal = "session=all"},
     .provides = {core::Interface::store},
     .operations =
         core::kBasicOperations |

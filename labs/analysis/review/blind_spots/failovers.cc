@@ -157,24 +157,10 @@ std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage o
   return std::nullopt;
 }
 
-std::optional<BlindSpot> read_from_old_leader(const world::System& system, Consistency required) {
-  if (required == Consistency::eventual) return std::nullopt;
-  const DataUses uses = trace_data(system);
-  for (const DataUse& read : uses) {
-    if (!read.reads() || !fails_over(read.store) || is_users(*read.service)) continue;
-    // One node learns of the new leader before it writes there, and never goes back.
-    const auto is_elsewhere = [&](const DataUse& write) {
-      return write.writes() && write.meets(read) &&
-             (write.service != read.service || read.service->count > 1);
-    };
-    const core::Guarantee* const promise =
-        promise_of_companion(system, *read.store, core::Property::linearizable);
-    if (promise != nullptr && !promise->holds && std::ranges::any_of(uses, is_elsewhere))
-      return BlindSpot{
-          read.store->name, promise->reason,
-          "Use a store that is linearizable, or one monitor with the same `lease` as the store."};
-  }
-  return std::nullopt;
+std::string old_leader_answers(const world::System& system, const world::Group& store) {
+  const core::Guarantee* const promise =
+      promise_of_companion(system, store, core::Property::linearizable);
+  return promise != nullptr && !promise->holds ? promise->reason : "";
 }
 
 std::optional<BlindSpot> split_commit(const world::Group& store) {

@@ -26,8 +26,9 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
 // Each store and broker that confirms anything must promise to keep it.
 std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage outage);
 
-// A leader that is cut off from its peers goes on answering the callers on its side.
-std::optional<BlindSpot> read_from_old_leader(const world::System& system, Consistency required);
+// Why a leader that is cut off from its peers may go on answering the callers on its side, after another
+// has taken over. Empty if it cannot.
+std::string old_leader_answers(const world::System& system, const world::Group& store);
 
 // Three-phase commit takes a silent node for dead (Skeen, Nonblocking Commit Protocols, 1981).
 std::optional<BlindSpot> split_commit(const world::Group& store);

@@ -1,7 +1,10 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 
+#include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -71,6 +74,54 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   });
 }
 
+// One node learns of a new leader before it writes there, and never goes back. Each user has only one.
+bool is_written_elsewhere(const DataUses& uses, const DataUse& read) {
+  return !is_users(*read.service) && std::ranges::any_of(uses, [&](const DataUse& write) {
+    return write.writes() && write.meets(read) &&
+           (write.service != read.service || read.service->count > 1);
+  });
+}
+
+bool has_sessions(const world::Group& store) {
+  return !store.kind->descriptor.consistency.own_writes.empty();
+}
+
+std::optional<BlindSpot> gap_in_session(const world::System& system, const DataUses& uses,
+                                        const DataUse& read, Consistency required) {
+  const core::ConsistencyModes& modes = read.store->kind->descriptor.consistency;
+  const std::string_view sessions = required == Consistency::causal ? modes.causal
+                                    : required == Consistency::monotonic_reads
+                                        ? modes.monotonic_reads
+                                        : modes.own_writes;
+  if (read.timing != DataUse::Timing::awaited ||
+      has_any_setting(*read.service, *read.store, sessions))
+    return std::nullopt;
+  const std::string advice =
+      "Give that connection " + wording::group(core::split_words(sessions).front()) + ".";
+  if (!has_any_setting(*read.service, *read.store, modes.leader_reads))
+    return spot_at(
+        read, "may read from a node of " + wording::group(read.store->name) + " that lags", advice);
+  const std::string reason = old_leader_answers(system, *read.store);
+  if (reason.empty() || !is_written_elsewhere(uses, read)) return std::nullopt;
+  return BlindSpot{read.store->name, reason, advice};
+}
+
+std::optional<BlindSpot> gap_in_quorums(const world::System& system, const DataUses& uses,
+                                        const DataUse& read, Consistency required) {
+  const std::string store = wording::group(read.store->name);
+  if (required != Consistency::read_your_writes)
+    return BlindSpot{read.store->name,
+                     "a failed write may stay on only some copies of " + store +
+                         ", and reads then go back and forth",
+                     "Use a store that is linearizable, or that keeps sessions."};
+  for (const DataUse& write : uses)
+    if (write.writes() && write.meets(read) && read.timing == DataUse::Timing::awaited &&
+        !quorums_overlap(system, write, read))
+      return spot_at(read, "may read from only those nodes of " + store + " that lack a write",
+                     "Use strict quorums that overlap.");
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required) {
@@ -117,21 +168,20 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
 }
 
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required) {
-  if (required != Consistency::monotonic_reads && required != Consistency::causal)
+  if (required == Consistency::eventual || required >= Consistency::linearizable)
     return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
     const auto changes_it = [&](const DataUse& write) {
       return write.writes() && write.meets(read);
     };
-    if (read.reads() && read.store != nullptr && read.store->kind->has_local_store &&
-        read.store->copies() > 1 && !guarantees(*read.store, core::Property::linearizable) &&
-        !read.store->kind->descriptor.consistency.has_sessions &&
-        std::ranges::any_of(uses, changes_it))
-      return BlindSpot{read.store->name,
-                       "a failed write may stay on only some copies of " +
-                           wording::group(read.store->name) + ", and reads then go back and forth",
-                       "Use a store that is linearizable, or that keeps sessions."};
+    if (!read.reads() || read.store == nullptr || !read.store->kind->has_local_store ||
+        read.store->copies() == 1 || guarantees(*read.store, core::Property::linearizable) ||
+        std::ranges::none_of(uses, changes_it))
+      continue;
+    if (auto lag = has_sessions(*read.store) ? gap_in_session(system, uses, read, required)
+                                             : gap_in_quorums(system, uses, read, required))
+      return lag;
   }
   return std::nullopt;
 }

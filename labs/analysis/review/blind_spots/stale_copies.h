@@ -11,8 +11,8 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
 // An invalidation can be lost, or go to a node that is not asked next. The old value then stays until it expires.
 std::optional<BlindSpot> stale_cache(const world::System& system, Consistency required);
 
-// Quorums that overlap show each acknowledged write. But a failed write may stay on one copy, which one read
-// meets and the next does not. Only a caller that remembers what it has seen can rule that out.
+// A search seldom strikes the copies of the very keys that it uses. So each read of a store that is not
+// linearizable needs a reason why it is fresh enough: a session, a leader or quorums that overlap.
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required);
 
 // The few keys of a search are all created before its first fault. If they never change again, then no

@@ -70,6 +70,13 @@ bool has_any_setting(const world::Group& group, std::string_view list) {
   });
 }
 
+bool has_any_setting(const world::Group& caller, const world::Group& callee,
+                     std::string_view list) {
+  return std::ranges::any_of(core::split_words(list), [&](const std::string& assignment) {
+    return has_any_setting(caller, world::connection_prefix(callee.name) + assignment);
+  });
+}
+
 bool has_all_settings(const world::Group& group, std::string_view list) {
   return std::ranges::all_of(core::split_words(list), [&](const std::string& assignment) {
     return has_any_setting(group, assignment);

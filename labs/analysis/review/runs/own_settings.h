@@ -30,6 +30,8 @@ std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffe
 
 // Whether it has one of the values in a descriptor's list, such as `cleanup=compact`.
 bool has_any_setting(const world::Group& group, std::string_view list);
+// Likewise for its connection to that callee.
+bool has_any_setting(const world::Group& caller, const world::Group& callee, std::string_view list);
 bool has_all_settings(const world::Group& group, std::string_view list);
 
 }  // namespace review

@@ -1,7 +1,8 @@
 // The doubts that follow from the handlers and the settings, without any run.
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/quorums.h"
+#include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
-#include "labs/analysis/review/blind_spots/write_quorums.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -45,6 +46,34 @@ TEST(Failover, AMonitorsQuorumIsThatOfOneShard) {
   };
   EXPECT_FALSE(is_safe("1"));
   EXPECT_TRUE(is_safe("2"));
+}
+
+TEST(Sessions, EachReadNeedsAReasonWhyItIsFresh) {
+  const auto doubt = [](const std::string& kind, const std::string& connection,
+                        const std::string& more = "") {
+    const Design design = small_design(
+        "",
+        api("on.view = 'db.get', on.save = 'db.put', settings.to.db = { " + connection + " }") +
+            "{ name = 'db', kind = '" + kind + "', count = 3" + more + " }",
+        {});
+    const auto spot = store_without_sessions(design.system, Consistency::read_your_writes);
+    return spot ? spot->clause : "none";
+  };
+  const std::string lease =
+      ", settings.lease = '1s' }, { kind = 'monitor', to = ['db'], count = 1, settings.lease = "
+      "'1s'";
+  EXPECT_TRUE(program::has(doubt("replica", ""), "still answers reads"));
+  EXPECT_EQ(doubt("replica", "", lease), "none");
+  EXPECT_EQ(doubt("replica", "session = 'token', read_from = 'replicas'"), "none");
+  EXPECT_TRUE(
+      program::has(doubt("replica", "session = 'sticky', read_from = 'replicas'", lease), "lags"));
+  EXPECT_TRUE(program::has(doubt("multi-leader", ""), "lags"));
+  EXPECT_TRUE(program::has(doubt("multi-leader", "session = 'monotonic_reads'"), "lags"));
+  EXPECT_EQ(doubt("multi-leader", "session = 'all'"), "none");
+  const std::string strict = ", settings.quorum = 'strict'";
+  EXPECT_EQ(doubt("dynamo", "", strict), "none");
+  EXPECT_TRUE(program::has(doubt("dynamo", "r = 1", strict), "lack a write"));
+  EXPECT_TRUE(program::has(doubt("dynamo", ""), "lack a write"));
 }
 
 // `api` has the handler `save`, and the queue `q` leads to `worker`.

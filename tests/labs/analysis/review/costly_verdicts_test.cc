@@ -195,7 +195,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"cut-in-a-later-shard", "survive", "of `db`"},
     {"retention-ends-before-the-repair", "rules", "keep them longer"},
     {"serializable-but-copied-when-hot", "consistency", "read an old"},
-    {"pin-of-a-quarter-hour", "", "no fault has outlasted"},
+    {"pin-of-a-quarter-hour", "", "that lags"},
     {"timer-renews-a-stale-value", "", "never expires"},
     {"fee-of-a-computed-amount", "", "no check covers"},
     {"inserts-with-a-stated-share", "", "would be full"},
@@ -317,7 +317,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"slow-split-brain", "survive", "are lost"},
     {"index-misses-deletes", "consistency", "different values"},
     {"hourly-quota", "load", "used up"},
-    {"peak-uses-up-a-long-quota", "load", "used up"}};
+    {"peak-uses-up-a-long-quota", "load", "used up"},
+    {"sixteen-shards-hide-replica-reads", "", "that lags"},
+    {"sixteen-shards-hide-a-missing-session", "", "that lags"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/blind_spots/write_quorums.h"
+#include "labs/analysis/review/blind_spots/quorums.h"
 
 #include <algorithm>
 
@@ -17,16 +17,15 @@ bool is_leaderless(const world::Group& store) {
          !store.kind->descriptor.properties.contains(core::Property::linearizable);
 }
 
-// So many of any replicas have a write when that caller gets its answer.
-std::size_t write_quorum(const world::System& system, const Hop& hop) {
-  const std::string_view quorum = hop.callee->kind->descriptor.data.write_quorum;
-  if (quorum.empty()) return 1;
+// That of the connection, or else that of its store. 1 if the kind has no such setting.
+std::size_t count_in(const world::System& system, const Hop& hop, std::string_view setting) {
+  if (setting.empty()) return 1;
   for (const OwnSetting& own : own_settings(system))
-    if (std::uint32_t copies = 0; own.group == hop.caller && own.callee == hop.callee &&
-                                  own.declared->name == quorum && core::parse(own.value, copies) &&
-                                  copies > 0)
-      return copies;
-  return static_cast<std::size_t>(number_of(*hop.callee, quorum));
+    if (std::uint32_t nodes = 0; own.group == hop.caller && own.callee == hop.callee &&
+                                 own.declared->name == setting && core::parse(own.value, nodes) &&
+                                 nodes > 0)
+      return nodes;
+  return static_cast<std::size_t>(number_of(*hop.callee, setting));
 }
 
 // The nodes that hold a key, for each node that can be the first of them.
@@ -70,7 +69,8 @@ std::optional<BlindSpot> loss_of_any_quorum(const world::System& system, const D
   std::size_t victims = 0;
   for (const Nodes& replicas : replica_sets(system, locations, *write.store))
     victims = std::max(victims, most_victims(locations, replicas, required));
-  const std::size_t copies = write_quorum(system, write.path.back());
+  const std::size_t copies =
+      count_in(system, write.path.back(), write.store->kind->descriptor.data.write_quorum);
   if (copies > victims) return std::nullopt;
   const std::string setting(write.store->kind->descriptor.data.write_quorum);
   if (setting.empty())
@@ -98,6 +98,20 @@ std::optional<BlindSpot> loss_of_local_quorum(const world::System& system, const
 }
 
 }  // namespace
+
+bool quorums_overlap(const world::System& system, const DataUse& write, const DataUse& read) {
+  const world::Group& store = *read.store;
+  const core::Descriptor& kind = store.kind->descriptor;
+  if (kind.data.read_quorum.empty() || has_any_setting(store, kind.consistency.stand_ins))
+    return false;
+  // A user may have to turn to another region.
+  if (has_any_setting(store, kind.data.local_quorum)) return !spans_regions(system);
+  const Hop &writer = write.path.back(), &reader = read.path.back();
+  return count_in(system, writer, kind.data.write_quorum) +
+             count_in(system, reader, kind.data.read_quorum) >
+         std::min(store.shard_size(), std::max(count_in(system, writer, kind.copies_setting),
+                                               count_in(system, reader, kind.copies_setting)));
+}
 
 std::optional<BlindSpot> loss_of_write_quorum(const world::System& system,
                                               const Requirements::Survival& required) {

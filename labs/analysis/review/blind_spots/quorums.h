@@ -1,0 +1,14 @@
+// What a store without a leader keeps follows from its quorums, and from where its nodes are.
+#pragma once
+#include "labs/analysis/review/blind_spots/blind_spots.h"
+
+namespace review {
+
+// Whether that read asks at least one of the nodes that have confirmed that write.
+bool quorums_overlap(const world::System& system, const DataUse& write, const DataUse& read);
+
+// A write is lost if all the nodes that have confirmed it die before the others have a copy.
+std::optional<BlindSpot> loss_of_write_quorum(const world::System& system,
+                                              const Requirements::Survival& required);
+
+}  // namespace review
