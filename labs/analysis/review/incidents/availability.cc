@@ -214,7 +214,8 @@ class AvailabilitySurvey {
     double weights = variance * variance / requests;
     for (const Stratum& stratum : strata_) {
       downtime += stratum.yearly_downtime(name);
-      unseen += stratum.unseen_downtime(repair_seconds(), name) + stratum.unended_downtime(name);
+      unseen += stratum.unseen_downtime(repair_seconds(), name) + stratum.unended_downtime(name) +
+                stratum.yearly_grace(name);
       const double own = chance_variance(stratum, name);
       variance += own;
       if (own > 0) weights += own * own / (stratum.size() - 1);

@@ -10,15 +10,22 @@ struct Incident {
   Fault fault;
   Impact impact;
   std::map<std::string, double> downtimes{};  // In seconds, by class of requests.
+  std::map<std::string, double>
+      graces{};  // Likewise: what those leave out until something expires.
 
   std::map<std::string, Downtime> aftermath{};  // Of the repair.
 
-  // What goes on failing does so until the repair.
+  // What goes on failing does so until the repair. If that begins only when something expires, the
+  // trial has met it at its freshest. In the long run, any part of its life is left, or even none.
   void add(const Impact& phase, double repair_seconds) {
-    for (const auto& [name, downtime] : phase.downtimes)
-      downtimes[name] +=
-          downtime.seconds +
-          downtime.lasting_share * std::max(0.0, repair_seconds - seconds(phase.onset));
+    const double longest = seconds(phase.onset);
+    const double grace = longest <= repair_seconds
+                             ? longest / 2
+                             : repair_seconds * (1 - repair_seconds / longest / 2);
+    for (const auto& [name, downtime] : phase.downtimes) {
+      downtimes[name] += downtime.seconds + downtime.lasting_share * (repair_seconds - grace);
+      graces[name] += downtime.lasting_share * grace;
+    }
   }
   // What fails even after the repair is estimated to need another one.
   void add_aftermath(const Impact& phase, double repair_seconds) {
@@ -73,6 +80,13 @@ struct Stratum {
       if (incident.aftermath.contains(name))
         share += incident.aftermath.at(name).lasting_share / size();
     return per_year() * share * kWeek;
+  }
+  // What the incidents add if they all strike just before an expiry.
+  double yearly_grace(const std::string& name) const {
+    double mean = 0;
+    for (const Incident& incident : sample)
+      if (incident.graces.contains(name)) mean += incident.graces.at(name) / size();
+    return per_year() * mean;
   }
   // The most that pairs which no draw has met could add. By the rule of three, n draws without an
   // outage show only that fewer than 3 in n have one.
