@@ -82,6 +82,20 @@ bool is_written_elsewhere(const DataUses& uses, const DataUse& read) {
   });
 }
 
+bool overwrites_from_message(const DataUse& write) {
+  return write.timing == DataUse::Timing::message && write.function == core::Function::put &&
+         !write.is_volatile() && !write.has_new_keys() && mentions(write.value, "{") &&
+         !write.is_guarded() && !write.action.fenced;
+}
+
+// A log holds up a partition until its message is done. Other brokers hand out the next one.
+bool arrives_in_order(const DataUse& use) {
+  return std::ranges::none_of(use.path, [](const Hop& hop) {
+    return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
+           hop.callee->kind->descriptor.data.max_age.empty();
+  });
+}
+
 bool has_sessions(const world::Group& store) {
   return !store.kind->descriptor.consistency.own_writes.empty();
 }
@@ -182,6 +196,32 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
     if (auto lag = has_sessions(*read.store) ? gap_in_session(system, uses, read, required)
                                              : gap_in_quorums(system, uses, read, required))
       return lag;
+  }
+  return std::nullopt;
+}
+
+bool can_be_overtaken_by_peer(const DataUse& write) {
+  return overwrites_from_message(write) && write.service->shard_size() > 1;
+}
+
+std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& write : uses) {
+    const auto repairs = [&](const DataUse& other) {
+      return renews_all(uses, other, write, write);
+    };
+    const auto is_original = [&](const DataUse& other) {
+      return other.request == write.request && other.writes() && !other.is_volatile() &&
+             other.timing == DataUse::Timing::awaited && !other.has_new_keys();
+    };
+    const bool is_at_risk = can_be_overtaken_by_peer(write) ||
+                            (overwrites_from_message(write) && !arrives_in_order(write));
+    if (is_at_risk && is_served_later(uses, write) && std::ranges::any_of(uses, is_original) &&
+        std::ranges::none_of(uses, repairs))
+      return spot_at(write,
+                     "overwrites a newer " + wording::group(write.key) +
+                         " for good if an old message is held up",
+                     "Let a timer write it again, or let one node read it from a log.");
   }
   return std::nullopt;
 }

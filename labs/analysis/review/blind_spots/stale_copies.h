@@ -15,6 +15,11 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
 // linearizable needs a reason why it is fresh enough: a session, a leader or quorums that overlap.
 std::optional<BlindSpot> store_without_sessions(const world::System& system, Consistency required);
 
+// A node that has paused with a message makes its write after a peer has made a later one, and no broker can
+// stop that (Kleppmann, How to do distributed locking, 2016).
+bool can_be_overtaken_by_peer(const DataUse& write);
+std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required);
+
 // The few keys of a search are all created before its first fault. If they never change again, then no
 // read can show that a write was late or lost.
 std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required);

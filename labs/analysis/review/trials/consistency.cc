@@ -350,6 +350,7 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
       .judge = judge,
       .suspects_caches = stale_cache(design.system, *design.requirements.consistency).has_value(),
       .suspects_leaders = promise != Promise::convergent,
+      .suspects_subscribers = promise == Promise::convergent,
       .runs = runs,
       .shrinks = shrinks,
       .design = design};

@@ -5,6 +5,7 @@
 
 #include "labs/analysis/check/delta_debug.h"
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -89,6 +90,23 @@ Episodes strand_leaders(const world::World& world) {
            length,
            {"partition " + side + " | " + selector_of(world, {others.begin(), others.end()}),
             "heal", side + " were cut off together"}}};
+}
+
+// One node of each subscriber sleeps with its messages until others have taken them over, and wakes after
+// the last write.
+Episodes stall_subscribers(const world::World& world) {
+  const world::System& system = world.system();
+  Nodes nodes;
+  for (const DataUse& use : trace_data(system))
+    if (can_be_overtaken_by_peer(use)) nodes.push_back(nodes_of(system, use.service->name).front());
+  if (nodes.empty()) return {};
+  std::ranges::sort(nodes);
+  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
+  const std::string names = selector_of(world, nodes);
+  const core::Duration length = search_length(system);
+  return {{length / 2,
+           length + std::max<core::Duration>(45s, longest_patience(system) * 3 / 2),
+           {"pause " + names, "resume " + names, names + " paused until others had taken over"}}};
 }
 
 // Each cache beside its callers misses the invalidations of a moment, again and again. The users pause until those have timed
@@ -338,6 +356,8 @@ Finding run_search(Runner& runner, const Search& search) {
   Finding aimed = try_aim(runner, ready, patient, lose_leaders, /*runs=*/3);
   if (!aimed.is_broken && search.suspects_leaders)
     aimed = try_aim(runner, ready, patient, strand_leaders, /*runs=*/3);
+  if (!aimed.is_broken && search.suspects_subscribers)
+    aimed = try_aim(runner, ready, search, stall_subscribers, /*runs=*/6);
   // A checker sees a stale read only if the same user has written the older value too, which takes some luck.
   if (!aimed.is_broken && search.suspects_caches)
     aimed = try_aim(runner, ready, search, isolate_caches, /*runs=*/30);

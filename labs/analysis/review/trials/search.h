@@ -29,7 +29,8 @@ struct Search {
   bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
   bool suspects_caches = false;   // Further runs cut them off.
   bool suspects_leaders = false;  // Further runs leave them with some of their callers.
-  std::size_t runs = 0;           // The first has no faults.
+  bool suspects_subscribers = false;  // Further runs pause one node of each.
+  std::size_t runs = 0;               // The first has no faults.
   bool shrinks = false;
   const Design& design;
   // If it is not 0, a fault of each run outlasts it. run_search() sets it for a second round.

@@ -76,6 +76,23 @@ TEST(Sessions, EachReadNeedsAReasonWhyItIsFresh) {
   EXPECT_TRUE(program::has(doubt("dynamo", ""), "lack a write"));
 }
 
+TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
+  const auto is_sound = [](const std::string& broker, const std::string& indexer) {
+    const Design design = small_design(
+        "keys.count = 1",
+        api("on.view = 'db.get view', on.edit = 'db.put row; q.publish m via outbox'") +
+            "{ name = 'db', kind = 'raft' }, { name = 'q', kind = '" + broker + "' }, " +
+            "{ name = 'indexer', kind = 'service', on.'q.m' = 'db.put view {value}', " + indexer +
+            " }",
+        {});
+    return !late_overwrite(design.system, Consistency::eventual);
+  };
+  EXPECT_TRUE(is_sound("broker", "count = 1"));
+  EXPECT_FALSE(is_sound("broker", "count = 2"));
+  EXPECT_FALSE(is_sound("queue", "count = 1"));
+  EXPECT_TRUE(is_sound("queue", "count = 2, on.every-5s = 'db.get row; db.put view {result}'"));
+}
+
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
 std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
   const Design design = small_design(

@@ -322,7 +322,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"sixteen-shards-hide-a-missing-session", "", "that lags"},
     {"outage-meets-old-tokens", "availability", "`auth`"},
     {"outage-meets-old-certificates", "availability", "`ca`"},
-    {"outage-meets-the-shorter-ttl", "availability", "`rates`"}};
+    {"outage-meets-the-shorter-ttl", "availability", "`rates`"},
+    {"paused-indexer-overwrites-the-view", "consistency", "paused until others had taken over"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
