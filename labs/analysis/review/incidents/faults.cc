@@ -5,6 +5,7 @@
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/trials/jobs.h"
@@ -251,6 +252,19 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
   return "";
 }
 
+// Requests that are made more frequent than this would use up a quota that the real ones do not.
+double highest_floor(const Design& design) {
+  double floor = std::numeric_limits<double>::infinity();
+  const world::System system = system_under_load(design, design.requirements.load);
+  for (const DataUse& use : trace_data(system))
+    if (use.action.limit && !use.has_new_keys() && is_users(*use.origin) && use.amount() > 0)
+      floor =
+          std::min(floor, std::max(use.rate, static_cast<double>(*use.action.limit) / use.amount() *
+                                                 variants_of(use.key, *use.origin) /
+                                                 seconds(design.assumptions.longest_run)));
+  return floor;
+}
+
 }  // namespace
 
 bool has_adapted(const Experiment& one, const Experiment& other) {
@@ -318,7 +332,9 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
   for (const OwnSetting& own : own_settings(design.system, core::LateEffect::chance))
     chance += number_of(*own.group, own.name);
   core::Time users_began;
-  for (const double floor : {20.0, 5.0, 1.0, 0.1, 0.0}) {
+  const double highest = highest_floor(design);
+  for (const double wanted : {20.0, 5.0, 1.0, 0.1, 0.0}) {
+    const double floor = std::min(wanted, highest);
     warm.emplace(runner, design, required);
     is_real_mix = floor <= warm->rarest_rate();
     warm->set_pace({.floor = floor});

@@ -323,7 +323,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"outage-meets-old-tokens", "availability", "`auth`"},
     {"outage-meets-old-certificates", "availability", "`ca`"},
     {"outage-meets-the-shorter-ttl", "availability", "`rates`"},
-    {"paused-indexer-overwrites-the-view", "consistency", "paused until others had taken over"}};
+    {"paused-indexer-overwrites-the-view", "consistency", "paused until others had taken over"},
+    {"quota-is-just-enough", "availability", "A node of `cron` dies"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
