@@ -2,7 +2,6 @@
 
 #include "labs/analysis/check/promise.h"
 #include "labs/analysis/fuzz/system_target.h"
-#include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/histories/registers.h"
 #include "labs/analysis/review/histories/scans.h"
@@ -348,9 +347,7 @@ Finding search_consistency(Runner& runner, const Design& design, std::size_t run
   const Search search{
       .system = [&](std::uint64_t seed) { return system_for_checker(design, seed); },
       .judge = judge,
-      .suspects_caches = stale_cache(design.system, *design.requirements.consistency).has_value(),
-      .suspects_leaders = promise != Promise::convergent,
-      .suspects_subscribers = promise == Promise::convergent,
+      .aims = aims_at_consistency(design.system, *design.requirements.consistency),
       .runs = runs,
       .shrinks = shrinks,
       .design = design};

@@ -4,8 +4,6 @@
 #include <numeric>
 
 #include "labs/analysis/check/delta_debug.h"
-#include "labs/analysis/review/blind_spots/failovers.h"
-#include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -13,7 +11,6 @@
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/analysis/trials/fault_schedule.h"
-#include "labs/engine/world/wiring.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 
@@ -22,12 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr char kResumeUsers[] = "load on", kStartRareJobs[] = "rare jobs";
-
-core::Duration search_length(const world::System& system) {
-  return std::clamp<core::Duration>(20 * longest_work(system), spans_regions(system) ? 16s : 5s,
-                                    60s);
-}
+constexpr char kStartRareJobs[] = "rare jobs";
 
 // The first seed has no faults, and every fifth has a storm.
 Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefers_stores) {
@@ -39,95 +31,6 @@ Episodes draw_episodes(const world::World& world, std::uint64_t seed, bool prefe
                                     .turn = seed - 2 - seed / 5,
                                     .prefers_stores = prefers_stores},
                                    rng);
-}
-
-// A search that is spread over many groups and shards seldom strikes the one leader that has the key. So all
-// leaders that may confirm a write by themselves lose their peers at once, and die with what they have then.
-Episodes lose_leaders(const world::World& world) {
-  Nodes nodes;
-  for (const world::Group& group : world.system().groups)
-    if (loss_in_failover(world.system(), {.callee = &group}, Outage::of_one_node))
-      std::ranges::copy(nodes_of(world.system(), group.name), std::back_inserter(nodes));
-  const Nodes leaders = leaders_among(world, nodes);
-  if (leaders.empty()) return {};
-  const std::string names = selector_of(world, leaders),
-                    who = leaders.size() == 1 ? names : "the leaders";
-  const core::Duration length = search_length(world.system());
-  return {{length / 20,
-           length * 2 / 5,
-           {check::cut_from_peers_command(world, leaders), "heal",
-            "the peers of " + who + " were out of reach"}},
-          {length * 2 / 5, length, {"crash " + names, "restart " + names, who + " crashed"}}};
-}
-
-// A leader that answers reads by itself is left with one node of each group that calls it. The other nodes
-// follow its successor.
-Episodes strand_leaders(const world::World& world) {
-  const world::System& system = world.system();
-  std::set<core::NodeId> stranded, others;
-  bool has_split_callers = false;
-  for (const world::Group& store : system.groups) {
-    if (!store.kind->has_local_store || store.copies() == 1 ||
-        guarantees(store, core::Property::linearizable))
-      continue;
-    const Nodes leaders = leaders_among(world, nodes_of(system, store.name));
-    if (leaders.empty()) continue;
-    stranded.insert(leaders.begin(), leaders.end());
-    for (const world::Group& group : system.groups) {
-      if (is_users(group) || (&group != &store && !has_line(group, store))) continue;
-      const Nodes nodes = nodes_of(system, group.name);
-      others.insert(nodes.begin(), nodes.end());
-      if (!group.kind->calls_interfaces() || nodes.size() == 1) continue;
-      stranded.insert(nodes.front());
-      has_split_callers = true;
-    }
-  }
-  if (!has_split_callers) return {};
-  std::erase_if(others, [&](core::NodeId node) { return stranded.contains(node); });
-  const std::string side = selector_of(world, {stranded.begin(), stranded.end()});
-  const core::Duration length = search_length(system);
-  return {{length / 20,
-           length,
-           {"partition " + side + " | " + selector_of(world, {others.begin(), others.end()}),
-            "heal", side + " were cut off together"}}};
-}
-
-// One node of each subscriber sleeps with its messages until others have taken them over, and wakes after
-// the last write.
-Episodes stall_subscribers(const world::World& world) {
-  const world::System& system = world.system();
-  Nodes nodes;
-  for (const DataUse& use : trace_data(system))
-    if (can_be_overtaken_by_peer(use)) nodes.push_back(nodes_of(system, use.service->name).front());
-  if (nodes.empty()) return {};
-  std::ranges::sort(nodes);
-  nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());
-  const std::string names = selector_of(world, nodes);
-  const core::Duration length = search_length(system);
-  return {{length / 2,
-           length + std::max<core::Duration>(45s, longest_patience(system) * 3 / 2),
-           {"pause " + names, "resume " + names, names + " paused until others had taken over"}}};
-}
-
-// Each cache beside its callers misses the invalidations of a moment, again and again. The users pause until those have timed
-// out, since a later write would make up for them.
-Episodes isolate_caches(const world::World& world) {
-  constexpr int kCuts = 8;
-  constexpr core::Duration kPause = 1500ms;
-  Nodes nodes;
-  for (const world::Group& group : world.system().groups)
-    if (group.contract.offer.is_side_cache)
-      std::ranges::copy(nodes_of(world.system(), group.name), std::back_inserter(nodes));
-  Episodes episodes;
-  for (int i = 0; i < kCuts && !nodes.empty(); ++i) {
-    const core::Duration at = i * kPause + (i + 1) * search_length(world.system()) / (kCuts + 1);
-    episodes.push_back({at,
-                        at + kPause,
-                        {check::cut_off_command(world, nodes), "heal", "the caches were cut off"}});
-    episodes.push_back(
-        {at + 50ms, at + 50ms + kPause, {"load off", kResumeUsers, "the users paused"}});
-  }
-  return episodes;
 }
 
 // Those of the users' keys that a handler, a route or another setting spells out, such as `k500`.
@@ -233,10 +136,10 @@ std::string describe_faults(const Episodes& episodes, core::Duration skew, bool 
 }
 
 Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool shrinks) {
+  const bool is_exact = search.aim != nullptr && search.aim->timing == Aim::Timing::exact;
   world::System system = with_named_key(search.system(seed), search.design, seed);
   const std::string shortened =
-      seed % 3 == 0 && search.past == nullptr && search.aim != isolate_caches ? shorten_ttls(system)
-                                                                              : "";
+      seed % 3 == 0 && search.past == nullptr && !is_exact ? shorten_ttls(system) : "";
   Experiment start = search.past != nullptr
                          ? *search.past
                          : Experiment(runner, system, seed, Experiment::Start::at_once);
@@ -260,13 +163,13 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     return found;
   };
   Episodes episodes = search.aim != nullptr
-                          ? search.aim(start.world())
+                          ? search.aim->episodes(start.world())
                           : draw_episodes(start.world(), seed, search.prefers_stores);
   if (search.reaction > 0s && !episodes.empty())
     await_reactions(episodes, search.reaction, search_length(start.system()));
   else if (const core::Duration patience = longest_patience(start.system());
-           search.aim != isolate_caches && patience > search_length(start.system()) / 5 &&
-           !episodes.empty() && seed % 3 != 0)
+           !is_exact && patience > search_length(start.system()) / 5 && !episodes.empty() &&
+           seed % 3 != 0)
     add_lull(episodes, early_in(episodes.front()), patience * 3 / 2);
   if (search.has_long_outages && !episodes.empty() && 2 * seed > search.runs)
     episodes.front().ends += 60s;
@@ -304,14 +207,6 @@ Finding try_seeds(Runner& runner, const Search& search, Finding total) {
     }
   }
   return total;
-}
-
-Finding try_aim(Runner& runner, const Experiment& ready, Search search, Search::Aim aim,
-                std::size_t runs) {
-  if (aim(ready.world()).empty()) return {};
-  search.aim = aim;
-  search.runs = runs;
-  return try_seeds(runner, search, {});
 }
 
 }  // namespace
@@ -353,15 +248,13 @@ Finding run_search(Runner& runner, const Search& search) {
   Search patient = search;
   patient.reaction = reaction_time(ready, servers_of(ready.system()));
   patient.has_long_outages = false;
-  Finding aimed = try_aim(runner, ready, patient, lose_leaders, /*runs=*/3);
-  if (!aimed.is_broken && search.suspects_leaders)
-    aimed = try_aim(runner, ready, patient, strand_leaders, /*runs=*/3);
-  if (!aimed.is_broken && search.suspects_subscribers)
-    aimed = try_aim(runner, ready, search, stall_subscribers, /*runs=*/6);
-  // A checker sees a stale read only if the same user has written the older value too, which takes some luck.
-  if (!aimed.is_broken && search.suspects_caches)
-    aimed = try_aim(runner, ready, search, isolate_caches, /*runs=*/30);
-  if (aimed.is_broken) return aimed;
+  for (const Aim& aim : search.aims) {
+    if (aim.episodes(ready.world()).empty()) continue;
+    Search aimed = aim.timing == Aim::Timing::awaits_reactions ? patient : search;
+    aimed.aim = &aim;
+    aimed.runs = aim.runs;
+    if (Finding found = try_seeds(runner, aimed, {}); found.is_broken) return found;
+  }
   if (patient.reaction <= search_length(ready.system()) / 5) return brief;
   Finding all = try_seeds(runner, patient, brief);
   // Callers compare the runs with the number that they have asked for, and quote the reads of those runs.

@@ -1,6 +1,7 @@
 // Searches for a run in which something goes wrong: a few users contend for a few keys, while nodes
 // crash, pause, lag and are cut off. A run that is found keeps only the faults that it needs.
 #pragma once
+#include "labs/analysis/review/incidents/aimed_faults.h"
 #include "labs/analysis/review/runs/experiment.h"
 
 namespace review {
@@ -20,23 +21,18 @@ struct Finding {
 };
 
 struct Search {
-  using Aim = Episodes (*)(const world::World&);
-
   std::function<world::System(std::uint64_t seed)> system;
   // Gets a run that is ready, and must play() these episodes in it.
   std::function<Finding(Experiment&, const Episodes&)> judge;
   bool prefers_stores = true;     // As victims.
   bool has_long_outages = false;  // Some outlast the users by a minute, so that retries run out.
-  bool suspects_caches = false;   // Further runs cut them off.
-  bool suspects_leaders = false;  // Further runs leave them with some of their callers.
-  bool suspects_subscribers = false;  // Further runs pause one node of each.
-  std::size_t runs = 0;               // The first has no faults.
+  std::vector<Aim> aims = aims_at_lost_writes();  // Each has further runs.
+  std::size_t runs = 0;                           // The first has no faults.
   bool shrinks = false;
   const Design& design;
   // If it is not 0, a fault of each run outlasts it. run_search() sets it for a second round.
   core::Duration reaction{};
-  // In place of random faults, for the weak spots that kinds declare. run_search() sets it too.
-  Aim aim = nullptr;
+  const Aim* aim = nullptr;  // In place of random faults. run_search() sets it too.
   const Experiment* past =
       nullptr;  // If given, all runs go on from this one, instead of a new `system`.
 };
