@@ -12,11 +12,6 @@ namespace {
 
 using world::Nodes;
 
-bool is_leaderless(const world::Group& store) {
-  return store.kind->has_local_store && store.kind->leading_role.empty() &&
-         !store.kind->descriptor.properties.contains(core::Property::linearizable);
-}
-
 // That of the connection, or else that of its store. 1 if the kind has no such setting.
 std::size_t count_in(const world::System& system, const Hop& hop, std::string_view setting) {
   if (setting.empty()) return 1;
@@ -98,6 +93,11 @@ std::optional<BlindSpot> loss_of_local_quorum(const world::System& system, const
 }
 
 }  // namespace
+
+bool is_leaderless(const world::Group& store) {
+  return store.kind->has_local_store && store.kind->leading_role.empty() &&
+         !store.kind->descriptor.properties.contains(core::Property::linearizable);
+}
 
 bool quorums_overlap(const world::System& system, const DataUse& write, const DataUse& read) {
   const world::Group& store = *read.store;

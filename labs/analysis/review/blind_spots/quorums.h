@@ -4,6 +4,8 @@
 
 namespace review {
 
+bool is_leaderless(const world::Group& store);
+
 // Whether that read asks at least one of the nodes that have confirmed that write.
 bool quorums_overlap(const world::System& system, const DataUse& write, const DataUse& read);
 

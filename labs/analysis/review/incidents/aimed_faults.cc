@@ -1,6 +1,7 @@
 #include "labs/analysis/review/incidents/aimed_faults.h"
 
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/reaction.h"
@@ -62,6 +63,28 @@ Episodes strand_leaders(const world::World& world) {
             "heal", side + " were cut off together"}}};
 }
 
+// The halves of each shard of a store without a leader go down in turn. If both can serve by themselves,
+// the second lacks what the first has confirmed.
+Episodes alternate_halves(const world::World& world) {
+  constexpr int kTurns = 3;
+  std::array<Nodes, 2> halves;
+  for (const world::Group& store : world.system().groups) {
+    if (!is_leaderless(store) || store.copies() == 1) continue;
+    const Nodes nodes = nodes_of(world.system(), store.name);
+    for (std::size_t i = 0; i < nodes.size(); ++i)
+      halves[i % store.shard_size() % 2].push_back(nodes[i]);
+  }
+  const core::Duration turn = search_length(world.system()) / kTurns;
+  Episodes episodes;
+  for (int i = 0; i < kTurns && !halves[0].empty(); ++i) {
+    const std::string names = selector_of(world, halves[i % 2]);
+    episodes.push_back({i * turn + 1ms,
+                        (i + 1) * turn,
+                        {"crash " + names, "restart " + names, names + " crashed"}});
+  }
+  return episodes;
+}
+
 // One node of each subscriber sleeps with its messages until others have taken them over, and wakes after
 // the last write.
 Episodes stall_subscribers(const world::World& world) {
@@ -118,6 +141,8 @@ std::vector<Aim> aims_at_consistency(const world::System& system, Consistency re
     return aims;
   }
   aims.push_back({strand_leaders, 3, Aim::Timing::awaits_reactions});
+  if (store_without_sessions(system, required))
+    aims.push_back({alternate_halves, 6, Aim::Timing::usual});
   // A checker sees a stale read only if the same user has written the older value too, which takes some luck.
   if (stale_cache(system, required)) aims.push_back({isolate_caches, 30, Aim::Timing::exact});
   return aims;

@@ -319,7 +319,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"hourly-quota", "load", "used up"},
     {"peak-uses-up-a-long-quota", "load", "used up"},
     {"sixteen-shards-hide-replica-reads", "", "that lags"},
-    {"sixteen-shards-hide-a-missing-session", "", "that lags"},
+    {"sixteen-shards-hide-a-missing-session", "consistency", "an old"},
     {"outage-meets-old-tokens", "availability", "`auth`"},
     {"outage-meets-old-certificates", "availability", "`ca`"},
     {"outage-meets-the-shorter-ttl", "availability", "`rates`"},
