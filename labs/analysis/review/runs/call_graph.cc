@@ -77,6 +77,16 @@ routes::Route route_for(const world::Group& group, const std::string& name, Sett
   return best;
 }
 
+// Those that take the requests for only some keys, such as `path /buy/eu-west-1`.
+std::vector<routes::Route> routes_by_key(const world::Group& group, const std::string& name) {
+  std::vector<routes::Route> found;
+  for (const auto& [route_name, text] : table_of(group, routes::kSettingPrefix))
+    if (routes::Route route;
+        parse_route(text, route).empty() && route.path.starts_with("/" + name + "/"))
+      found.push_back(route);
+  return found;
+}
+
 class CallTracer {
  public:
   CallTracer(const world::System& system, Traffic traffic)
@@ -102,6 +112,7 @@ class CallTracer {
   void run_action(Visit& visit, std::size_t step, const handlers::Action& action);
   void deliver(Visit& visit);
   void publish_change(Visit& visit);
+  void send_results(Visit& visit);
   void pass_on(Visit& visit);
   std::vector<std::size_t> callees_of(const Visit& visit, const routes::Route& route) const;
   std::optional<std::size_t> group_index(const std::string& name) const;
@@ -141,7 +152,9 @@ std::optional<std::size_t> CallTracer::trace(std::size_t origin, std::size_t gro
   } else if (groups_[group].kind->has_local_store) {
     if (request == handlers::kWrite) publish_change(visit);
   } else if (texts.empty() && !groups_[group].contract.offer.is_side_cache) {
-    pass_on(visit);
+    if (std::ranges::any_of(groups_[group].connections, &core::Connection::subscribes))
+      send_results(visit);
+    else pass_on(visit);
   }
   entry->second = graph_.visits.size();
   graph_.visits.push_back(std::move(visit));
@@ -197,6 +210,17 @@ void CallTracer::publish_change(Visit& visit) {
   }
 }
 
+// A subscriber without handlers sends its results at its own pace, however many messages come.
+void CallTracer::send_results(Visit& visit) {
+  for (const std::string& name : groups_[visit.group].to)
+    if (const auto callee = group_index(name);
+        callee && !groups_[*callee].kind->descriptor.is_auxiliary())
+      add_call(visit, *callee,
+               groups_[*callee].contract.offer.is_topic() ? std::string(handlers::kPublish)
+                                                          : visit.request,
+               {.share = 0});
+}
+
 void CallTracer::pass_on(Visit& visit) {
   const world::Group& group = groups_[visit.group];
   const routes::Route route =
@@ -204,14 +228,19 @@ void CallTracer::pass_on(Visit& visit) {
                 has_lost_headers_ ? SettingTable{} : headers_of(visit.origin));
   Call call{.is_cached = (group.contract.has_cache && is_cacheable(group, visit.request)) ||
                          (route.cache > core::Duration{} && visit.request != handlers::kWrite)};
-  // A subscriber without handlers sends its results at its own pace, however many messages come.
-  const bool aggregates = std::ranges::any_of(group.connections, &core::Connection::subscribes);
   const std::string& request = route.endpoint.empty() ? visit.request : route.endpoint;
   const std::vector<std::size_t> callees = callees_of(visit, route);
+  // The keys decide between two routes, so either may get nearly all requests.
+  for (const routes::Route& other : routes_by_key(group, public_name(visit.request)))
+    if (const auto callee = group_index(other.group)) {
+      call.share = 0.999;
+      add_call(visit, *callee, other.endpoint.empty() ? visit.request : other.endpoint, call);
+    }
+  const double share = call.share;
   double nodes = 0;
   for (const std::size_t callee : callees) nodes += static_cast<double>(groups_[callee].count);
   for (const std::size_t callee : callees) {
-    call.share = aggregates ? 0 : static_cast<double>(groups_[callee].count) / nodes;
+    call.share = share * static_cast<double>(groups_[callee].count) / nodes;
     add_call(visit, callee, request, call);
   }
   if (const auto mirror = group_index(route.mirror)) {

@@ -377,7 +377,9 @@ const KnownDesign kKnownDesigns[] = {
     {"old-primary-still-reads", "consistency", "were cut off together"},
     {"setnx-lock", "", "leaves `busy` behind"},
     {"welcome-once-per-user", "", "before its work"},
-    {"job-needs-a-late-node", "", "all of `warehouse`"}};
+    {"job-needs-a-late-node", "", "all of `warehouse`"},
+    {"route-for-europe", "", "together they may reach 20"},
+    {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
