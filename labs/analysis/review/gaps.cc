@@ -1,5 +1,6 @@
 #include "labs/analysis/review/gaps.h"
 
+#include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/incidents/long_outage.h"
@@ -549,6 +550,8 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
     return {
         "But requests can take too many paths to follow their data. Review fewer endpoints at a "
         "time."};
+  if (const auto spot = untraced_handler(examination.usual().system, examination.usual().actions))
+    return {"But " + spot->clause + ". " + spot->advice};
   // The run that shows such a bug may be one in thousands.
   for (const OwnSetting& own : own_settings(design.system))
     if (bool is_on = false; own.declared->flaw && core::parse(own.value, is_on) && is_on &&

@@ -1,5 +1,6 @@
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
@@ -37,6 +38,19 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
               describe_action(id, action),
           "Try it with a condition that changes within a hundred requests to the first few keys."};
   }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> untraced_handler(const world::System& system, const ActionCounts& counts) {
+  HandlerNames traced;
+  for (const CallGraph::Visit& visit : trace_calls(system, Traffic::with_undos).visits)
+    traced.emplace(system.groups[visit.group].name, visit.request);
+  for (const ActionId& id : counts.reached())
+    if (!traced.contains({id.group, id.handler}))
+      return BlindSpot{id.group,
+                       wording::group(id.group + ".on." + id.handler) +
+                           " runs, and the review cannot tell which requests lead there",
+                       "Call it from a handler, or through a route without conditions."};
   return std::nullopt;
 }
 

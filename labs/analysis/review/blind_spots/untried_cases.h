@@ -10,4 +10,7 @@ std::optional<BlindSpot> untried_timeout(const world::System& system);
 // A call whose condition has always or never held, in the runs with these counts.
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
 
+// Every proof and every doubt rests on the graph of calls. A run that leaves it shows that they are incomplete.
+std::optional<BlindSpot> untraced_handler(const world::System& system, const ActionCounts& counts);
+
 }  // namespace review

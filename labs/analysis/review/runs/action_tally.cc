@@ -32,6 +32,13 @@ void ActionCounts::add(const ActionId& id, const ActionCount& more, double sign)
   count.stopped += sign * more.stopped;
 }
 
+std::vector<ActionId> ActionCounts::reached() const {
+  std::vector<ActionId> ids;
+  for (const auto& [id, count] : counts_)
+    if (count.reached > 0) ids.push_back(id);
+  return ids;
+}
+
 double ActionCounts::reach_of(const ActionId& id) const {
   ActionId earlier{id.group, id.handler, 1};
   const double runs = of(earlier).reached;

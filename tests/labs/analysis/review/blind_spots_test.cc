@@ -3,6 +3,7 @@
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
+#include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -91,6 +92,17 @@ TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
   EXPECT_FALSE(is_sound("broker", "count = 2"));
   EXPECT_FALSE(is_sound("queue", "count = 1"));
   EXPECT_TRUE(is_sound("queue", "count = 2, on.every-5s = 'db.get row; db.put view {result}'"));
+}
+
+TEST(CallGraph, MustLeadToEachHandlerThatRuns) {
+  const Design design = small_design(
+      "", api("on.view = 'work 1ms'") + "{ name = 'old', kind = 'service', on.view = 'work 1ms' }",
+      {});
+  ActionCounts counts;
+  counts.add({"api", "view", 1}, {.reached = 1});
+  EXPECT_FALSE(untraced_handler(design.system, counts));
+  counts.add({"old", "view", 1}, {.reached = 1});
+  EXPECT_EQ(untraced_handler(design.system, counts).value().group, "old");
 }
 
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
