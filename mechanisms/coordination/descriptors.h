@@ -4,6 +4,10 @@
 
 namespace descriptors {
 
+inline constexpr std::array kCoordinationRemedies{
+    core::Remedy{.title = "Let {} catch up before each read",
+                 .cures = {core::Weakness::stale_reads},
+                 .callers = "sync=true"}};
 inline constexpr core::Descriptor kCoordination{
     .name = "coordination",
     .title = "Coordination service",
@@ -25,6 +29,7 @@ inline constexpr core::Descriptor kCoordination{
     .properties = {core::Property::linearizable, core::Property::durable,
                    core::Property::available},
     .costs = core::kConsensusCosts,
+    .remedies = kCoordinationRemedies,
 };
 
 }  // namespace descriptors

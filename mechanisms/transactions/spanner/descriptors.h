@@ -5,7 +5,10 @@
 
 namespace descriptors {
 
-inline constexpr std::array kSpannerRemedies{remedies::kBecomeMultiLeader};
+inline constexpr std::array kSpannerRemedies{core::Remedy{.title = "Read the present from {}",
+                                                          .cures = {core::Weakness::stale_reads},
+                                                          .settings = "staleness=0"},
+                                             remedies::kBecomeMultiLeader};
 inline constexpr core::Descriptor kSpanner{
     .name = "spanner",
     .title = "Spanner database",

@@ -44,16 +44,14 @@ bool subscribes_to(const world::Group& group, const world::Group& broker) {
 
 // The sender of a message may not wait for its copies, and a subscriber may not have it kept.
 std::optional<BlindSpot> loss_by_connection(const world::System& system, const Hop& hop) {
-  for (const core::Remedy& remedy : remedies_for_lost_writes(*hop.callee))
-    for (const OwnSetting& own : own_settings(system))
-      if (const std::string name = own.declared->name + "=";
-          own.callee == hop.callee &&
-          (own.group == hop.caller || subscribes_to(*own.group, *hop.callee)) &&
-          mentions(remedy.callers, name) && !mentions(remedy.callers, name + own.value))
-        return BlindSpot{
-            hop.callee->name,
-            "a crash may lose that message on its way through " + wording::group(hop.callee->name),
-            "Remove " + wording::group(own.full_name()) + "."};
+  for (const OwnSetting& own : own_settings(system))
+    if (own.callee == hop.callee &&
+        (own.group == hop.caller || subscribes_to(*own.group, *hop.callee)) &&
+        is_cured_by(own, *hop.callee->kind, core::Weakness::lost_writes))
+      return BlindSpot{
+          hop.callee->name,
+          "a crash may lose that message on its way through " + wording::group(hop.callee->name),
+          "Remove " + wording::group(own.full_name()) + "."};
   return std::nullopt;
 }
 

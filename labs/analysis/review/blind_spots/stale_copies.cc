@@ -200,6 +200,30 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
   return std::nullopt;
 }
 
+std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  const std::vector<OwnSetting> settings = own_settings(system);
+  for (const DataUse& read : uses) {
+    const auto changes_it = [&](const DataUse& write) {
+      return write.writes() && write.meets(read);
+    };
+    if (!read.reads() || read.store == nullptr ||
+        !guarantees(*read.store, core::Property::linearizable) ||
+        std::ranges::none_of(uses, changes_it))
+      continue;
+    for (const OwnSetting& own : settings) {
+      const bool is_on_the_way = own.callee != nullptr
+                                     ? own.callee == read.store && own.group == read.service
+                                     : own.group == read.store;
+      if (is_on_the_way && is_cured_by(own, *read.store->kind, core::Weakness::stale_reads))
+        return spot_at(read, "may read an old value from " + wording::group(read.store->name),
+                       "Remove " + wording::group(own.full_name()) + ".");
+    }
+  }
+  return std::nullopt;
+}
+
 bool can_be_overtaken_by_peer(const DataUse& write) {
   return overwrites_from_message(write) && write.service->shard_size() > 1;
 }

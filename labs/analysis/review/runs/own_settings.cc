@@ -63,6 +63,17 @@ std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffe
   return settings;
 }
 
+bool is_cured_by(const OwnSetting& own, const world::Kind& kind, core::Weakness weakness) {
+  const std::string name = own.declared->name + "=";
+  for (const core::Remedy& remedy : kind.descriptor.remedies)
+    for (const std::string& assignment :
+         core::split_words(own.callee != nullptr ? remedy.callers : remedy.settings))
+      if (remedy.cures.contains(weakness) && assignment.starts_with(name) &&
+          assignment != name + own.value)
+        return true;
+  return false;
+}
+
 bool has_any_setting(const world::Group& group, std::string_view list) {
   return std::ranges::any_of(core::split_words(list), [&](const std::string& assignment) {
     const std::size_t sign = assignment.find('=');

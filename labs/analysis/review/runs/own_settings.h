@@ -28,6 +28,9 @@ struct OwnSetting {
 std::vector<OwnSetting> own_settings(const world::System& system);
 std::vector<OwnSetting> own_settings(const world::System& system, core::LateEffect effect);
 
+// Whether a remedy of that kind against this weakness would change it.
+bool is_cured_by(const OwnSetting& own, const world::Kind& kind, core::Weakness weakness);
+
 // Whether it has one of the values in a descriptor's list, such as `cleanup=compact`.
 bool has_any_setting(const world::Group& group, std::string_view list);
 // Likewise for its connection to that callee.

@@ -105,6 +105,22 @@ TEST(CallGraph, MustLeadToEachHandlerThatRuns) {
   EXPECT_EQ(untraced_handler(design.system, counts).value().group, "old");
 }
 
+TEST(Sessions, EndWhereALinearizableStoreIsToldToRelax) {
+  const auto advice = [](const std::string& connection, const std::string& store) {
+    const Design design = small_design(
+        "",
+        api("on.view = 'db.get', on.save = 'db.put', settings.to.db = { " + connection + " }") +
+            "{ name = 'db', count = 3, " + store + " }",
+        {});
+    const auto spot = relaxed_read(design.system, Consistency::monotonic_reads);
+    return spot ? spot->advice : "none";
+  };
+  EXPECT_EQ(advice("", "kind = 'coordination'"), "none");
+  EXPECT_EQ(advice("sync = false", "kind = 'coordination'"), "Remove `api.to.db.sync`.");
+  EXPECT_EQ(advice("read_from = 'any'", "kind = 'shard'"), "Remove `api.to.db.read_from`.");
+  EXPECT_EQ(advice("", "kind = 'spanner', settings.staleness = '5s'"), "Remove `db.staleness`.");
+}
+
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
 std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
   const Design design = small_design(

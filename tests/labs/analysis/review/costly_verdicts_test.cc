@@ -324,7 +324,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"outage-meets-old-certificates", "availability", "`ca`"},
     {"outage-meets-the-shorter-ttl", "availability", "`rates`"},
     {"paused-indexer-overwrites-the-view", "consistency", "paused until others had taken over"},
-    {"quota-is-just-enough", "availability", "A node of `cron` dies"}};
+    {"quota-is-just-enough", "availability", "A node of `cron` dies"},
+    {"slow-edit-hides-read-replicas", "", "Remove `api.to.db.read_from`"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
