@@ -166,7 +166,12 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     const world::Group* const cache =
         read.action.via.empty() ? read.service : system.find(read.action.via);
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
-        !is_cache(*cache) || (cache == read.service && cache->count == 1))
+        !is_cache(*cache))
+      continue;
+    // All writes pass this one node. It may still fill itself from a copy that lags, since it ends any session.
+    if (cache == read.service && cache->count == 1 && read.store != nullptr &&
+        (guarantees(*read.store, core::Property::linearizable) ||
+         (read.store->kind->has_local_store && read.store->copies() == 1)))
       continue;
     const auto changes_it = [&](const DataUse& write) {
       return write.writes() && write.meets(read) && !write.has_new_keys() &&
@@ -175,7 +180,7 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     if (std::ranges::any_of(uses, changes_it))
       return BlindSpot{cache->name,
                        wording::group(cache->name) + " keeps an old " + wording::group(read.key) +
-                           " if it misses an invalidation",
+                           " if it misses an invalidation, or is filled from a copy that lags",
                        "Read it from the store, or ask for eventual consistency."};
   }
   return std::nullopt;
