@@ -330,14 +330,15 @@ std::optional<BlindSpot> doubt_about_write(const DataUses& uses, const DataUse& 
                  (use.store == nullptr || has_only_copy(uses, use)) && is_read_again(uses, use));
 }
 
-// A store keeps only its own writes in order. The checker does not follow an order through a counter either.
+// A shard of a store keeps only its own writes in order. The checker does not follow an order through a counter either.
 bool may_miss_a_cause(const world::System& system, const DataUses& uses, const DataUse& read) {
   return !guarantees(*read.store, core::Property::linearizable) &&
          is_written(system, uses, *read.store) &&
          std::ranges::any_of(uses, [&](const DataUse& write) {
-           return write.writes() && !write.is_volatile() && !write.meets(read) &&
-                  is_read_again(uses, write) &&
-                  (write.store != read.store || !core::is_overwrite(write.function));
+           if (!write.writes() || write.is_volatile() || !is_read_again(uses, write)) return false;
+           if (write.store != read.store) return true;
+           if (read.store->cluster_count() > 1 && write.key != read.key) return true;
+           return !write.meets(read) && !core::is_overwrite(write.function);
          });
 }
 

@@ -107,6 +107,11 @@ std::optional<BlindSpot> gap_in_session(const world::System& system, const DataU
                                     : required == Consistency::monotonic_reads
                                         ? modes.monotonic_reads
                                         : modes.own_writes;
+  if (required == Consistency::causal && read.store->cluster_count() > 1 && mentions(read.key, "{"))
+    return spot_at(read,
+                   "reads from " + wording::group(read.store->name) +
+                       ", where a session orders the writes of only one shard",
+                   "Use a store that is linearizable, or only one shard.");
   if (read.timing != DataUse::Timing::awaited ||
       has_any_setting(*read.service, *read.store, sessions))
     return std::nullopt;

@@ -326,7 +326,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"paused-indexer-overwrites-the-view", "consistency", "paused until others had taken over"},
     {"quota-is-just-enough", "availability", "A node of `cron` dies"},
     {"slow-edit-hides-read-replicas", "", "Remove `api.to.db.read_from`"},
-    {"one-cache-before-replicas", "", "`edge` keeps an old"}};
+    {"one-cache-before-replicas", "", "`edge` keeps an old"},
+    {"causal-across-shards", "", "only one shard"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
