@@ -56,8 +56,13 @@ std::optional<BlindSpot> weak_transaction(const DataUses& uses, const DataUse& r
 }
 
 std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& first) {
+  if (first.action.each && mentions(first.key, "{item}"))
+    return spot_at(first,
+                   "uses each " + wording::group(first.key) +
+                       " in a call of its own, and another request can come between them",
+                   "Use one transaction for all.");
   for (const DataUse& second : uses)
-    if (second.request == first.request && second.timing == DataUse::Timing::awaited &&
+    if (second.request == first.request && second.timing == first.timing &&
         second.key != first.key && !is_nested(first, second) && conflicts(uses, second))
       return spot_at(first,
                      "uses " + wording::group(first.key) + " and " + wording::group(second.key) +
@@ -72,7 +77,7 @@ std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consisten
   if (required != Consistency::serializable) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
-    if (use.timing != DataUse::Timing::awaited ||
+    if (use.timing == DataUse::Timing::message ||
         std::ranges::none_of(use.path, &Hop::is_of_handler) || !conflicts(uses, use))
       continue;
     if (auto spot = use.reads() ? weak_transaction(uses, use) : std::nullopt) return spot;

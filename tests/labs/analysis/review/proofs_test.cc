@@ -97,6 +97,9 @@ TEST(Isolation, MustFitWhatTheHandlersDo) {
   EXPECT_FALSE(is_sound("read-committed", report));
   EXPECT_TRUE(is_sound("read-committed", "db.get a:{key}"));
   EXPECT_FALSE(is_sound("serializable", "db.get a:{key}; db.get b:{key}"));
+  EXPECT_FALSE(is_sound("serializable", "db.get list; db.get a:{item} each"));
+  EXPECT_FALSE(
+      is_sound("serializable", report + "', on.every-24h = 'db.put a:k0 2; db.put b:k0 2"));
   EXPECT_TRUE(is_sound("serializable", "db.get a:{key}; db.add views; db.create order:{id}"));
 }
 
