@@ -37,6 +37,28 @@ void check_write_share(const Design& design) {
                                      "share of writes, or add an endpoint.");
 }
 
+// The load is that of all requests, and `100 checkouts/s` may be only a tenth of those.
+void check_counted_endpoints(const Design& design) {
+  std::string text = strings::to_lower(read_entries(design.text, kRequirementsBlock)["load"]);
+  std::ranges::replace_if(
+      text, [](char c) { return c == '/' || c == ',' || c == '`'; }, ' ');
+  const std::vector<std::string> words = core::split_words(text);
+  std::map<std::string, double> shares;
+  const world::System system = system_under_load(design, /*rate=*/1);
+  for (const world::Group& users : system.groups)
+    for (const auto& [endpoint, rate] : request_rates(users))
+      if (is_active(users) && !endpoint.empty() && !outcome::is_store_request(endpoint))
+        shares[strings::to_lower(endpoint)] += rate;
+  for (const auto& [name, share] : shares)
+    for (const char* const ending : {"", "s", "es"})
+      if (share > 0 && share < 0.999 && std::ranges::count(words, name + ending) > 0 &&
+          name != handlers::kRead && name != handlers::kWrite)
+        throw BadRequirement("load", "Load: only " + wording::percent(share) +
+                                         " of the users' requests are `" + name +
+                                         "` requests. Give the rate of all, which would be " +
+                                         wording::rate(design.requirements.load / share) + ".");
+}
+
 void check_timed_endpoints(const Design& design) {
   if (!design.requirements.latency) return;
   std::vector targets = design.requirements.further_latencies;
@@ -282,6 +304,7 @@ class Reviewer {
 
 Report run_review(const Design& design, const Options& options) {
   check_write_share(design);
+  check_counted_endpoints(design);
   check_timed_endpoints(design);
   return Reviewer(design, options).run();
 }

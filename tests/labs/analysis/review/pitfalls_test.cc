@@ -13,6 +13,21 @@ Status last_status(const std::string& groups, const Entries& requirements,
   return quick_review(design_of(system, requirements, assumptions)).verdicts.back().status;
 }
 
+TEST(ReviewPitfall, TheLoadNamesOneOfSeveralEndpoints) {
+  const auto review = [](const std::string& load) {
+    return quick_review(small_design("request = { browse = 9, checkout = 1 }",
+                                     api("on.browse = 'work 1ms', on.checkout = 'work 1ms'"),
+                                     {{"load", load}}));
+  };
+  EXPECT_TRUE(review("10 orders/s").passes());
+  try {
+    review("10 checkouts/s");
+    ADD_FAILURE();
+  } catch (const BadRequirement& bad) {
+    EXPECT_TRUE(program::has(bad.what(), "would be 100/s"));
+  }
+}
+
 TEST(ReviewPitfall, ServicesThatCallEachOther) {
   EXPECT_EQ(
       last_status(R"({ name = "a", kind = "service", on.go = ["b.mid"], on.back = ["work 20ms"] },
