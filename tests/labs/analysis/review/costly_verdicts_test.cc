@@ -327,7 +327,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"quota-is-just-enough", "availability", "A node of `cron` dies"},
     {"slow-edit-hides-read-replicas", "", "Remove `api.to.db.read_from`"},
     {"one-cache-before-replicas", "", "`edge` keeps an old"},
-    {"causal-across-shards", "", "only one shard"}};
+    {"causal-across-shards", "", "only one shard"},
+    {"route-for-europe", "", "together they may reach 20"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 

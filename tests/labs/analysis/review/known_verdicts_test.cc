@@ -378,7 +378,7 @@ const KnownDesign kKnownDesigns[] = {
     {"setnx-lock", "", "leaves `busy` behind"},
     {"welcome-once-per-user", "", "before its work"},
     {"job-needs-a-late-node", "", "all of `warehouse`"},
-    {"route-for-europe", "", "together they may reach 20"},
+
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
