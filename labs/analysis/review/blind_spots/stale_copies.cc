@@ -74,14 +74,6 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   });
 }
 
-// One node learns of a new leader before it writes there, and never goes back. Each user has only one.
-bool is_written_elsewhere(const DataUses& uses, const DataUse& read) {
-  return !is_users(*read.service) && std::ranges::any_of(uses, [&](const DataUse& write) {
-    return write.writes() && write.meets(read) &&
-           (write.service != read.service || read.service->count > 1);
-  });
-}
-
 bool overwrites_from_message(const DataUse& write) {
   return write.timing == DataUse::Timing::message && write.function == core::Function::put &&
          !write.is_volatile() && !write.has_new_keys() && mentions(write.value, "{") &&
@@ -100,8 +92,8 @@ bool has_sessions(const world::Group& store) {
   return !store.kind->descriptor.consistency.own_writes.empty();
 }
 
-std::optional<BlindSpot> gap_in_session(const world::System& system, const DataUses& uses,
-                                        const DataUse& read, Consistency required) {
+std::optional<BlindSpot> gap_in_session(const world::System& system, const DataUse& read,
+                                        Consistency required) {
   const core::ConsistencyModes& modes = read.store->kind->descriptor.consistency;
   const std::string_view sessions = required == Consistency::causal ? modes.causal
                                     : required == Consistency::monotonic_reads
@@ -121,7 +113,8 @@ std::optional<BlindSpot> gap_in_session(const world::System& system, const DataU
     return spot_at(
         read, "may read from a node of " + wording::group(read.store->name) + " that lags", advice);
   const std::string reason = old_leader_answers(system, *read.store);
-  if (reason.empty() || !is_written_elsewhere(uses, read)) return std::nullopt;
+  // A user's own node learns of a new leader before it writes there. That of a service may forget it.
+  if (reason.empty() || is_users(*read.service)) return std::nullopt;
   return BlindSpot{read.store->name, reason, advice};
 }
 
@@ -203,7 +196,7 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
         read.store->copies() == 1 || guarantees(*read.store, core::Property::linearizable) ||
         std::ranges::none_of(uses, changes_it))
       continue;
-    if (auto lag = has_sessions(*read.store) ? gap_in_session(system, uses, read, required)
+    if (auto lag = has_sessions(*read.store) ? gap_in_session(system, read, required)
                                              : gap_in_quorums(system, uses, read, required))
       return lag;
   }

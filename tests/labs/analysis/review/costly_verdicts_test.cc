@@ -328,7 +328,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"slow-edit-hides-read-replicas", "", "Remove `api.to.db.read_from`"},
     {"one-cache-before-replicas", "", "`edge` keeps an old"},
     {"causal-across-shards", "", "only one shard"},
-    {"route-for-europe", "", "together they may reach 20"}};
+    {"route-for-europe", "", "together they may reach 20"},
+    {"restarted-caller-finds-the-old-primary", "", "still answers reads"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
