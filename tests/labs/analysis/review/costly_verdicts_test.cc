@@ -329,7 +329,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"one-cache-before-replicas", "", "`edge` keeps an old"},
     {"causal-across-shards", "", "only one shard"},
     {"route-for-europe", "", "together they may reach 20"},
-    {"restarted-caller-finds-the-old-primary", "", "still answers reads"}};
+    {"restarted-caller-finds-the-old-primary", "", "still answers reads"},
+    {"causal-session-on-a-plain-store", "", "`causal=true`"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
