@@ -207,9 +207,8 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (copies_part_of_scan(uses, write))
     return spot("is written only for the first keys that a scan finds",
                 "Follow the change feed instead.");
-  if (read.store->cells > 1 && !mentions(read.key, "{key}") && !read.has_new_keys())
-    return spot("has another value in each cell",
-                "Put `{key}` in it, since that chooses the cell.");
+  if (!(read.is_in_one_cell() && write.is_in_one_cell()) && !read.has_new_keys())
+    return spot("has another value in each cell", "Put the key that chooses the cell in it.");
   if (has_twin(uses, write))
     return spot("is updated in two places that can drift apart",
                 "Keep it in one, or update both in one transaction.");

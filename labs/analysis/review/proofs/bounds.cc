@@ -90,14 +90,23 @@ class BoundProof {
     if (writer_ == nullptr || gain == 0) writer_ = &step;
     start_ = std::max(start_, direction_ * initial_extreme(step, change, direction_) + gain);
     // The users mean all cells together, unless each key has only one of them.
-    if (direction_ > 0 && !mentions(key_.pattern, "{key}") && !mentions(key_.pattern, "{id}"))
+    if (direction_ > 0 && !has_one_cell(key_) && !mentions(key_.pattern, "{id}"))
       cells_ = static_cast<double>(step.use.store->cells);
+  }
+
+  bool has_one_cell(const StoredKey& key) const {
+    for (const AtomicStep& step : steps_)
+      for (const Change& change : step.changes)
+        if (const std::string& routed = step.use.cell_key;
+            change.key.overlaps(key) &&
+            !(mentions(routed, "{") && mentions(change.key.pattern, routed)))
+          return false;
+    return true;
   }
 
   void add_stock(Stock stock) {
     const std::string rest = without_placeholders(stock.key.pattern, placeholders_);
-    double keys =
-        mentions(stock.key.pattern, "{key}") ? 1 : static_cast<double>(stock.store->cells);
+    double keys = has_one_cell(stock.key) ? 1 : static_cast<double>(stock.store->cells);
     if (mentions(without_placeholders(rest, std::array{std::string_view("{key}")}), "{"))
       keys = kCountless;
     else if (mentions(rest, "{key}")) keys *= count_users_keys();

@@ -188,6 +188,7 @@ class DataTracer {
     flow.service = &system_.groups[visit.group];
     flow.step = {flow.service->name, visit.request};
     flow.shard_key = flow.action.scatters ? "" : flow.key;
+    if (flow.service->kind->descriptor.routes_to_cells) flow.cell_key = flow.key;
     flow.action = {};
     flow.result.clear();
     flow.value_source = flow.source;

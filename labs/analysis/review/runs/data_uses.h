@@ -47,6 +47,7 @@ struct DataUse {
   std::string key{}, value{};  // Their placeholders are those of the origin.
   std::string
       shard_key{};  // That has chosen the shard of the service. Empty if every shard is called.
+  std::string cell_key{};               // That a router on its way has hashed to choose the cell.
   std::vector<Hop> path{};              // Its own is the last.
   std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
   std::optional<std::size_t>
@@ -69,6 +70,11 @@ struct DataUse {
   bool is_guarded() const { return !guards.empty(); }
   bool stores_count() const;  // It overwrites a key with what an unchecked counter has returned.
   bool has_new_keys() const;  // Time and again, without end.
+  // All requests for that key go to the same cell of its store.
+  bool is_in_one_cell() const {
+    return store->cells == 1 ||
+           (cell_key.find('{') != cell_key.npos && key.find(cell_key) != key.npos);
+  }
   bool has_same_store(const DataUse& other) const {
     return store == other.store && (store != nullptr || service == other.service);
   }

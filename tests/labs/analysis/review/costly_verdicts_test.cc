@@ -330,7 +330,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"causal-across-shards", "", "only one shard"},
     {"route-for-europe", "", "together they may reach 20"},
     {"restarted-caller-finds-the-old-primary", "", "still answers reads"},
-    {"causal-session-on-a-plain-store", "", "`causal=true`"}};
+    {"causal-session-on-a-plain-store", "", "`causal=true`"},
+    {"cells-by-buyer", "", "cell"},
+    {"cells-never-converge", "", "another value in each cell"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
