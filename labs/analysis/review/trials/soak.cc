@@ -218,7 +218,10 @@ std::optional<LoadResult> first_breakdown(const std::vector<LoadResult>& windows
         weight * window.failures.requests.failed_share() >= kMaxFailedShare)
       return window;
   }
-  return std::nullopt;
+  // Nobody may be waiting for what piles up there, such as the copies for another region.
+  for (const LoadResult& window : std::span(windows).subspan(windows.size() / 2))
+    if (window.busiest.utilization < kSaturated) return std::nullopt;
+  return windows.back();
 }
 
 LoadResult keep_running(Experiment& experiment, const Design& design, core::Duration window_length,

@@ -332,7 +332,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"restarted-caller-finds-the-old-primary", "", "still answers reads"},
     {"causal-session-on-a-plain-store", "", "`causal=true`"},
     {"cells-by-buyer", "", "cell"},
-    {"cells-never-converge", "", "another value in each cell"}};
+    {"cells-never-converge", "", "another value in each cell"},
+    {"copies-pile-up-on-a-link", "load", "saturated"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
