@@ -65,6 +65,12 @@ struct Endpoint {
   Requests requests{};
 };
 
+// The requests of one group of users to an endpoint whose name other groups call too.
+struct SharedEndpoint {
+  std::string group, endpoint;
+  Requests requests{};
+};
+
 // The users of one group who have started in one region.
 struct Locality {
   std::string group;
@@ -152,6 +158,7 @@ struct Outcome {
   Requests all{};
   std::vector<Endpoint> endpoints{};  // Sorted by name.
   std::vector<Endpoint> user_groups{};
+  std::vector<SharedEndpoint> shared_endpoints{};
   std::vector<Locality> localities{};  // Empty in a system without regions.
   std::vector<Connection> connections{};
   std::vector<Subscription> subscriptions{};

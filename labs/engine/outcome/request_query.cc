@@ -10,6 +10,13 @@ constexpr core::Duration kRecent = 2s, kLookBack = 15s;
 constexpr core::Duration kStartUp = 2s, kMinOverdue = 250ms;
 constexpr std::uint64_t kEnoughFailures = 3;
 
+bool has_several_user_groups(const Members& members) {
+  const auto first = std::ranges::find_if(members.nodes, &Members::Node::is_user);
+  return std::any_of(first, members.nodes.end(), [&](const Members::Node& node) {
+    return node.is_user && node.group != first->group;
+  });
+}
+
 // Finds the incidents of one endpoint, from its rows in order. An incident lasts from one bad
 // interval to the last one that follows without a calm second.
 class IncidentFinder {
@@ -194,10 +201,13 @@ void RequestQuery::fill(Outcome& outcome) {
   std::map<WordTable::Id, Tally> endpoints;
   std::map<GroupId, Tally> groups;
   std::map<std::pair<GroupId, core::Region>, Tally> localities;
+  std::map<WordTable::Id, std::map<GroupId, Tally>> callers;  // By endpoint.
+  const bool has_several_groups = has_several_user_groups(members_);
   log_.visit(outcome.from, outcome.until, [&](const RequestRow& row, std::uint64_t count) {
     const Verdict verdict = judge(row);
     for (Tally* tally : {&all, &endpoints[row.endpoint], &groups[row.group]})
       tally->add(row, verdict, count);
+    if (has_several_groups) callers[row.endpoint][row.group].add(row, verdict, count);
     if (row.region != core::Region::none)
       localities[{row.group, row.region}].add(row, verdict, count);
   });
@@ -207,6 +217,11 @@ void RequestQuery::fill(Outcome& outcome) {
   std::ranges::sort(outcome.endpoints, {}, &Endpoint::name);
   for (auto& [id, tally] : groups)
     outcome.user_groups.push_back({.name = members_.group_name(id), .requests = finish(tally)});
+  for (auto& [endpoint, by_group] : callers)
+    for (auto& [group, tally] : by_group)
+      if (by_group.size() > 1)
+        outcome.shared_endpoints.push_back(
+            {members_.group_name(group), log_.endpoints()[endpoint], finish(tally)});
   for (auto& [key, tally] : localities)
     outcome.localities.push_back({members_.group_name(key.first), key.second, finish(tally)});
 }

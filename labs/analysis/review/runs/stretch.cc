@@ -220,6 +220,10 @@ RequestClasses request_classes(const outcome::Outcome& outcome) {
     classes[class_name(endpoint)] = requests;
   for (const auto& [users, requests] : outcome.user_groups)
     classes["requests of " + wording::group(users)] = requests;
+  for (const auto& [users, endpoint, requests] : outcome.shared_endpoints)
+    if (const outcome::Requests* const all = outcome.requests_of(users);
+        !is_store_request(endpoint) && (all == nullptr || requests.ended() < all->ended()))
+      classes[class_name(endpoint) + " of " + wording::group(users)] = requests;
   return classes;
 }
 

@@ -27,6 +27,9 @@ outcome::Requests narrow_to(const RareEndpoint& endpoint, const Experiment& expe
   outcome::Requests own;
   narrow.all = {};
   narrow.user_groups.clear();
+  std::erase_if(narrow.shared_endpoints, [&](const outcome::SharedEndpoint& other) {
+    return other.endpoint != endpoint.name;
+  });
   for (auto& [name, requests] : narrow.endpoints) {
     if (name == endpoint.name) own = requests;
     else requests = {};

@@ -333,7 +333,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"causal-session-on-a-plain-store", "", "`causal=true`"},
     {"cells-by-buyer", "", "cell"},
     {"cells-never-converge", "", "another value in each cell"},
-    {"copies-pile-up-on-a-link", "load", "saturated"}};
+    {"copies-pile-up-on-a-link", "load", "saturated"},
+    {"namesake-fails", "load", "`search` requests of `staff`"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
