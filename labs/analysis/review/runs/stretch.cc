@@ -5,6 +5,7 @@
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -208,6 +209,30 @@ Direction relay_direction(const std::vector<double>& lengths, std::uint64_t publ
   return direction_of(lengths, published);
 }
 
+// For the largest change, from its store to the relay. No gauge sees that.
+double seconds_to_reach(const world::System& system, const world::Group& relay) {
+  const DataUses uses = trace_data(system);
+  const auto region_of = [&](const world::Group& group) {
+    const std::vector<core::Location> places = places_of(system, group);
+    return places.empty() ? core::Location{} : core::Location{places.back().region};
+  };
+  double longest = 0;
+  for (const DataUse& write : uses) {
+    if (!write.writes() || write.store == nullptr ||
+        std::ranges::count(relay.to, write.store->name) == 0)
+      continue;
+    const core::Location from = region_of(*write.store), to = region_of(relay);
+    std::uint64_t bandwidth = system.link.bandwidth;
+    if (from != to && (bandwidth == 0 || bandwidth > system.link.regions.bandwidth))
+      bandwidth = system.link.regions.bandwidth;
+    const double sending =
+        bandwidth > 0 ? value_bytes(uses, write) / static_cast<double>(bandwidth) : 0;
+    longest =
+        std::max(longest, seconds(system.link.delay + core::round_trip(from, to) / 2) + sending);
+  }
+  return longest;
+}
+
 }  // namespace
 
 std::string class_name(const std::string& endpoint) {
@@ -335,7 +360,11 @@ core::Duration relay_delay(const Experiment& experiment, const outcome::Outcome&
       longest = std::max(longest, std::min(most.length / rate, seconds(most.busy)));
     }
   }
-  return from_seconds(longest);
+  double on_the_way = 0;
+  for (const world::Group& group : experiment.system().groups)
+    if (group.kind->descriptor.reads_change_feed && !group.kind->descriptor.archives_store)
+      on_the_way = std::max(on_the_way, seconds_to_reach(experiment.system(), group));
+  return from_seconds(longest + on_the_way);
 }
 
 Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group) {

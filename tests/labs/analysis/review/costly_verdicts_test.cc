@@ -334,7 +334,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"cells-by-buyer", "", "cell"},
     {"cells-never-converge", "", "another value in each cell"},
     {"copies-pile-up-on-a-link", "load", "saturated"},
-    {"namesake-fails", "load", "`search` requests of `staff`"}};
+    {"namesake-fails", "load", "`search` requests of `staff`"},
+    {"feed-crosses-a-narrow-link", "rules", "behind"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
