@@ -61,6 +61,20 @@ bool runs_once_per_key(const DataUses& uses, const ActionId& where,
 
 using Branches = std::map<ActionId, handlers::Action>;
 
+// A timer changes other keys in each of its runs, and no trial has a week of those.
+bool reads_what_timer_sweeps(const DataUses& uses, const ActionId& step) {
+  const auto is_in_handler = [&](const Hop& hop) {
+    return hop.caller->name == step.group && hop.request == step.handler;
+  };
+  for (const DataUse& write : uses)
+    for (const DataUse& read : uses)
+      if (write.timing == DataUse::Timing::timer && write.writes() && write.has_new_keys() &&
+          read.timing != DataUse::Timing::timer && read.reads() && !read.has_new_keys() &&
+          read.meets(write) && std::ranges::any_of(read.path, is_in_handler))
+        return true;
+  return false;
+}
+
 Branches unsettled_branches(Runner& runner, const Design& design, const ActionCounts& measured) {
   using enum handlers::Placeholder;
   constexpr double kEnough = 5;
@@ -78,7 +92,8 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
     if (is_settled && (action.compares_result() || tests(action, result) || tests(action, value))) {
       if (!aged) aged = counts_with_aged_keys(runner, design);
       const double expected = count.frequency() * aged->of(where).reached;
-      is_settled = aged->of(where).begun <= 1.1 * expected + 3 * std::sqrt(expected);
+      is_settled = aged->of(where).begun <= 1.1 * expected + 3 * std::sqrt(expected) &&
+                   !reads_what_timer_sweeps(trace_data(design.system), where);
     }
     if (!is_settled) unsettled.emplace(where, action);
   }

@@ -335,7 +335,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"cells-never-converge", "", "another value in each cell"},
     {"copies-pile-up-on-a-link", "load", "saturated"},
     {"namesake-fails", "load", "`search` requests of `staff`"},
-    {"feed-crosses-a-narrow-link", "rules", "behind"}};
+    {"feed-crosses-a-narrow-link", "rules", "behind"},
+    {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
 
