@@ -61,9 +61,14 @@ std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& fir
                    "uses each " + wording::group(first.key) +
                        " in a call of its own, and another request can come between them",
                    "Use one transaction for all.");
+  const auto is_elsewhere = [&](const DataUse& second) {
+    return second.key != first.key ||
+           (!second.has_same_store(first) && !second.is_volatile() &&
+            first.store->kind->has_local_store && second.store->kind->has_local_store);
+  };
   for (const DataUse& second : uses)
-    if (second.request == first.request && second.timing == first.timing &&
-        second.key != first.key && !is_nested(first, second) && conflicts(uses, second))
+    if (second.request == first.request && second.timing == first.timing && is_elsewhere(second) &&
+        !is_nested(first, second) && conflicts(uses, second))
       return spot_at(first,
                      "uses " + wording::group(first.key) + " and " + wording::group(second.key) +
                          " in separate steps, and another request can come between them",

@@ -83,7 +83,9 @@ TEST(Isolation, MustFitWhatTheHandlersDo) {
     const Design design = small_design(
         "",
         api("on.save = 'db.txn put a:{key} 1 put b:{key} 1', on.other = '" + steps + "'") +
-            "{ name = 'db', kind = 'database', settings.isolation = '" + isolation + "' }",
+            "{ name = 'old', kind = 'raft' }, { name = 'db', kind = 'database', settings.isolation "
+            "= '" +
+            isolation + "' }",
         {});
     return !gap_in_isolation(design.system, Consistency::serializable);
   };
@@ -97,6 +99,8 @@ TEST(Isolation, MustFitWhatTheHandlersDo) {
   EXPECT_FALSE(is_sound("read-committed", report));
   EXPECT_TRUE(is_sound("read-committed", "db.get a:{key}"));
   EXPECT_FALSE(is_sound("serializable", "db.get a:{key}; db.get b:{key}"));
+  EXPECT_FALSE(
+      is_sound("serializable", "db.get a:{key}; old.add a:{key}', on.look = 'old.get a:{key}"));
   EXPECT_FALSE(is_sound("serializable", "db.get list; db.get a:{item} each"));
   EXPECT_FALSE(
       is_sound("serializable", report + "', on.every-24h = 'db.put a:k0 2; db.put b:k0 2"));
