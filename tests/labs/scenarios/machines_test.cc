@@ -22,6 +22,15 @@ TEST(Machine, CoresAndWorkersEachMakeAnMMcQueue) {
   }
 }
 
+TEST(Machine, ALinkThatIsHoursBehindIsBusy) {
+  using namespace std::chrono_literals;
+  constexpr std::size_t kNetwork = 2;
+  world::Machine machine;
+  machine.use_link(core::NodeId(1), core::NodeId(2), 3h, core::kStart + 3h);
+  for (const core::Duration time : {1s, 2s})
+    EXPECT_EQ(machine.measure(core::kStart + time).value()[kNetwork], 100);
+}
+
 TEST(Machine, WorkNeedsACoreAndWaitingDoesNot) {
   const auto served = [](const std::string& step) {
     Scenario system({"s service 1 workers=200 time=0s machine.size=small 'on.job=" + step + "'",

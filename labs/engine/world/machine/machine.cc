@@ -139,7 +139,7 @@ std::optional<core::Time> Machine::stream(core::Time now, std::uint64_t bytes, M
 
 void Machine::use_link(core::NodeId from, core::NodeId to, core::Duration length, core::Time end) {
   LinkUsage& link = links_[{from, to}];
-  link = {.used = from_ns(ns_of(link.used + length)), .end = end};
+  link = {.used = link.used + length, .end = end};
 }
 
 std::optional<Machine::Loads> Machine::measure(core::Time now) {
