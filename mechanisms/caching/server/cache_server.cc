@@ -36,7 +36,11 @@ core::Contract CacheServerSettings::contract(const core::GroupContext& group) co
   result.has_cache = true;
   if (mode == CacheMode::write_back) {
     offer.operations.erase(Function::txn);
-    revoke_guarantee(offer, Property::durable, name + " acknowledges a write before it is stored");
+    // This reason comes first, even if its store has one of its own.
+    for (core::Guarantee& guarantee : offer.guarantees)
+      if (guarantee.property == Property::durable)
+        guarantee = {guarantee.endpoint, Property::durable, false,
+                     name + " acknowledges a write before it is stored"};
   }
   if (group.connections.size() > 1)
     result.error = "a cache stands in front of one group; let a service use the others";

@@ -109,7 +109,7 @@ std::optional<BlindSpot> loss_in_brokers(const world::System& system, const Data
 std::optional<BlindSpot> loss_in_buffers(const DataUse& write) {
   for (const Hop& hop : write.path) {
     if (!write.writes() || hop.callee == nullptr || !is_cache(*hop.callee) ||
-        hop.callee->connections.empty())
+        hop.callee->connections.empty() || hop.callee->contract.offer.is_side_cache)
       continue;
     const std::vector<core::Guarantee>& inherited = hop.callee->connections[0].offer.guarantees;
     for (const core::Guarantee& own : hop.callee->contract.offer.guarantees)

@@ -121,6 +121,24 @@ TEST(Sessions, EndWhereALinearizableStoreIsToldToRelax) {
   EXPECT_EQ(advice("", "kind = 'spanner', settings.staleness = '5s'"), "Remove `db.staleness`.");
 }
 
+TEST(Failover, OnlyACacheThatWritesBackLosesWrites) {
+  const auto loses_writes = [](const std::string& mode, const std::string& store) {
+    const Design design =
+        small_design("",
+                     api("on.save = 'cache.put'") +
+                         "{ name = 'cache', kind = 'cache', to = ['db'], settings.mode = '" + mode +
+                         "' }, { name = 'db', kind = '" + store + "' }",
+                     {});
+    return std::ranges::any_of(trace_data(design.system),
+                               [](const DataUse& use) { return loss_in_buffers(use).has_value(); });
+  };
+  for (const char* const store : {"raft", "replica"}) {
+    EXPECT_TRUE(loses_writes("write_back", store)) << store;
+    EXPECT_FALSE(loses_writes("write_through", store)) << store;
+    EXPECT_FALSE(loses_writes("aside", store)) << store;
+  }
+}
+
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
 std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
   const Design design = small_design(
