@@ -36,21 +36,15 @@ std::optional<BlindSpot> loss_by_own_settings(const world::Group& group) {
       advice};
 }
 
-bool subscribes_to(const world::Group& group, const world::Group& broker) {
-  return std::ranges::any_of(group.connections, [&](const core::Connection& line) {
-    return line.subscribes && line.group == broker.name;
-  });
-}
-
 // The sender of a message may not wait for its copies, and a subscriber may not have it kept.
-std::optional<BlindSpot> loss_by_connection(const world::System& system, const Hop& hop) {
+std::optional<BlindSpot> loss_by_connection(const world::System& system, const world::Group* client,
+                                            const world::Group& broker) {
   for (const OwnSetting& own : own_settings(system))
-    if (own.callee == hop.callee &&
-        (own.group == hop.caller || subscribes_to(*own.group, *hop.callee)) &&
-        is_cured_by(own, *hop.callee->kind, core::Weakness::lost_writes))
+    if (own.group == client && own.callee == &broker &&
+        is_cured_by(own, *broker.kind, core::Weakness::lost_writes))
       return BlindSpot{
-          hop.callee->name,
-          "a crash may lose that message on its way through " + wording::group(hop.callee->name),
+          broker.name,
+          "a crash may lose that message on its way through " + wording::group(broker.name),
           "Remove " + wording::group(own.full_name()) + "."};
   return std::nullopt;
 }
@@ -66,6 +60,21 @@ const core::Guarantee* promise_of_companion(const world::System& system, const w
       if (guarantee.property == property) return &guarantee;
   }
   return nullptr;
+}
+
+// In a subscription, or in a store that has no failovers.
+std::optional<BlindSpot> loss_outside_failovers(const world::System& system, const DataUses& uses,
+                                                const DataUse& use) {
+  if (use.store->contract.offer.is_topic())
+    for (const std::string& subscriber : use.store->to)
+      if (auto loss = loss_by_connection(system, system.find(subscriber), *use.store)) return loss;
+  if (use.store->kind->has_local_store && use.store->kind->leading_role.empty() &&
+      !guarantees(*use.store, core::Property::durable) && is_seldom_under_way(uses, use))
+    return spot_at(use,
+                   "seldom writes to " + wording::group(use.store->name) +
+                       ", which does not promise to keep a write",
+                   "Use a store that does.");
+  return std::nullopt;
 }
 
 bool is_sent_as_message(const DataUse& use) {
@@ -88,21 +97,28 @@ std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop
   if (hop.callee == nullptr) return std::nullopt;
   // A caller that does not wait for its only broker loses messages in a restart.
   if (!fails_over(hop.callee))
-    return hop.callee->contract.offer.is_topic() ? loss_by_connection(system, hop) : std::nullopt;
+    return hop.callee->contract.offer.is_topic()
+               ? loss_by_connection(system, hop.caller, *hop.callee)
+               : std::nullopt;
   const core::Guarantee* const promise =
       promise_of_companion(system, *hop.callee, core::Property::durable);
   if (promise != nullptr && promise->holds) return std::nullopt;
   std::optional<BlindSpot> loss = loss_by_own_settings(*hop.callee);
-  if (!loss) loss = loss_by_connection(system, hop);
+  if (!loss) loss = loss_by_connection(system, hop.caller, *hop.callee);
   if (!loss && outage == Outage::any && promise != nullptr)
     loss = BlindSpot{hop.callee->name, promise->reason, "Change that."};
   return loss;
 }
 
 std::optional<BlindSpot> loss_in_brokers(const world::System& system, const DataUse& use) {
-  for (const Hop& hop : use.path)
+  for (const Hop& hop : use.path) {
+    std::optional<BlindSpot> loss;
     if (hop.callee != nullptr && hop.callee->contract.offer.is_topic())
-      if (auto loss = loss_in_failover(system, hop)) return loss;
+      loss = loss_in_failover(system, hop);
+    else if (hop.caller != nullptr && hop.caller->contract.offer.is_topic())
+      loss = loss_by_connection(system, hop.callee, *hop.caller);
+    if (loss) return loss;
+  }
   return std::nullopt;
 }
 
@@ -145,6 +161,7 @@ std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage o
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
     if (use.store == nullptr || (!use.writes() && use.function != core::Function::send)) continue;
+    if (auto loss = loss_outside_failovers(system, uses, use)) return loss;
     // Whether a restart causes a failover shows in the trials, if they meet that write.
     const bool is_tried = outage == Outage::restart && fails_over(use.store) &&
                           use.store->copies() >= static_cast<double>(use.store->count) &&

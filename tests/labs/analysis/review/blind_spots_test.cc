@@ -139,6 +139,35 @@ TEST(Failover, OnlyACacheThatWritesBackLosesWrites) {
   }
 }
 
+TEST(Failover, AFleetingSubscriptionLosesOnlyItsOwnMessages) {
+  const Design design =
+      small_design("",
+                   api("on.save = 'q.publish m'") +
+                       "{ name = 'q', kind = 'topic-broker' }, { name = 'db', kind = 'raft' }, "
+                       "{ name = 'books', kind = 'service', on.'q.m' = 'db.put' }, "
+                       "{ name = 'chat', kind = 'service', on.'q.m' = 'db.put seen', "
+                       "settings.to.q.durable = false }",
+                   {});
+  std::map<std::string, bool> is_at_risk;
+  for (const DataUse& use : trace_data(design.system))
+    if (use.writes())
+      is_at_risk[use.service->name] = loss_in_brokers(design.system, use).has_value();
+  EXPECT_EQ(is_at_risk, (std::map<std::string, bool>{{"books", false}, {"chat", true}}));
+  EXPECT_TRUE(loss_of_any_write(design.system, Outage::restart));
+}
+
+TEST(Failover, ARareWriteNeedsADurableStore) {
+  const auto is_kept = [](const std::string& kind) {
+    const Design design = small_design("",
+                                       api("on.view = 'db.get', on.every-1h = 'db.put report'") +
+                                           "{ name = 'db', kind = '" + kind + "' }",
+                                       {});
+    return !loss_of_any_write(design.system, Outage::restart);
+  };
+  EXPECT_TRUE(is_kept("raft"));
+  EXPECT_FALSE(is_kept("chord"));
+}
+
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
 std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
   const Design design = small_design(
