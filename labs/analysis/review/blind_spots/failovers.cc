@@ -49,13 +49,16 @@ std::optional<BlindSpot> loss_by_connection(const world::System& system, const w
   return std::nullopt;
 }
 
+bool is_watched_by(const world::Group& group, const world::Group& other) {
+  return other.kind->name == group.kind->descriptor.companion.kind &&
+         std::ranges::count(other.to, group.name) > 0;
+}
+
 // What the companion that decides its failovers says about them. Null if it says nothing.
 const core::Guarantee* promise_of_companion(const world::System& system, const world::Group& group,
                                             core::Property property) {
   for (const world::Group& companion : system.groups) {
-    if (companion.kind->name != group.kind->descriptor.companion.kind ||
-        std::ranges::count(companion.to, group.name) == 0)
-      continue;
+    if (!is_watched_by(group, companion)) continue;
     for (const core::Guarantee& guarantee : companion.contract.offer.guarantees)
       if (guarantee.property == property) return &guarantee;
   }
@@ -175,7 +178,15 @@ std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage o
 std::string old_leader_answers(const world::System& system, const world::Group& store) {
   const core::Guarantee* const promise =
       promise_of_companion(system, store, core::Property::linearizable);
-  return promise != nullptr && !promise->holds ? promise->reason : "";
+  if (promise != nullptr && !promise->holds) return promise->reason;
+  // A companion that waits for a lease to end must not take it for shorter than the store does.
+  for (const OwnSetting& own : own_settings(system))
+    if (core::Duration lease{}; is_watched_by(store, *own.group) && own.time() > lease &&
+                                core::parse(setting_of(store, own.name), lease) &&
+                                (lease == core::Duration{} || lease > own.time()))
+      return "the old leader of " + wording::group(store.name) + " still answers reads after " +
+             wording::group(own.full_name());
+  return "";
 }
 
 std::optional<BlindSpot> split_commit(const world::Group& store) {

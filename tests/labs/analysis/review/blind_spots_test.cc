@@ -65,6 +65,7 @@ TEST(Sessions, EachReadNeedsAReasonWhyItIsFresh) {
       "'1s'";
   EXPECT_TRUE(program::has(doubt("replica", ""), "still answers reads"));
   EXPECT_EQ(doubt("replica", "", lease), "none");
+  EXPECT_TRUE(program::has(doubt("replica", "", lease.substr(lease.find(" }"))), "still answers"));
   EXPECT_EQ(doubt("replica", "session = 'token', read_from = 'replicas'"), "none");
   EXPECT_TRUE(
       program::has(doubt("replica", "session = 'sticky', read_from = 'replicas'", lease), "lags"));
