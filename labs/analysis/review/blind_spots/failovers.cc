@@ -80,15 +80,11 @@ std::optional<BlindSpot> loss_outside_failovers(const world::System& system, con
   return std::nullopt;
 }
 
-bool is_sent_as_message(const DataUse& use) {
-  return !std::ranges::all_of(use.path, &Hop::is_awaited);
-}
-
 // Of the rows that its request has written before the message.
 std::optional<BlindSpot> loss_of_original(const world::System& system, const DataUses& uses,
                                           const DataUse& copy) {
   for (const DataUse& original : uses)
-    if (original.request == copy.request && original.writes() && !is_sent_as_message(original))
+    if (original.request == copy.request && original.writes() && !original.is_sent_as_message())
       if (auto loss = loss_in_failover(system, original.path.back())) return loss;
   return std::nullopt;
 }
@@ -152,9 +148,9 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
     if (!write.writes() || std::ranges::none_of(uses, reads_it)) continue;
     std::optional<BlindSpot> loss = loss_in_brokers(system, write);
     if (!loss && required > Consistency::eventual) loss = loss_in_buffers(write);
-    if (!loss && (required > Consistency::eventual || is_sent_as_message(write)))
+    if (!loss && (required > Consistency::eventual || write.is_sent_as_message()))
       loss = loss_in_failover(system, write.path.back());
-    if (!loss && is_sent_as_message(write)) loss = loss_of_original(system, uses, write);
+    if (!loss && write.is_sent_as_message()) loss = loss_of_original(system, uses, write);
     if (loss) return loss;
   }
   return std::nullopt;

@@ -67,7 +67,7 @@ std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& fir
             first.store->kind->has_local_store && second.store->kind->has_local_store);
   };
   for (const DataUse& second : uses)
-    if (second.request == first.request && second.timing == first.timing && is_elsewhere(second) &&
+    if (second.request == first.request && !second.is_sent_as_message() && is_elsewhere(second) &&
         !is_nested(first, second) && conflicts(uses, second))
       return spot_at(first,
                      "uses " + wording::group(first.key) + " and " + wording::group(second.key) +
@@ -82,8 +82,8 @@ std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consisten
   if (required != Consistency::serializable) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
-    if (use.timing == DataUse::Timing::message ||
-        std::ranges::none_of(use.path, &Hop::is_of_handler) || !conflicts(uses, use))
+    if (use.is_sent_as_message() || std::ranges::none_of(use.path, &Hop::is_of_handler) ||
+        !conflicts(uses, use))
       continue;
     if (auto spot = use.reads() ? weak_transaction(uses, use) : std::nullopt) return spot;
     if (auto spot = separate_steps(uses, use)) return spot;

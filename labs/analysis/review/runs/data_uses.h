@@ -67,6 +67,8 @@ struct DataUse {
   bool writes() const { return core::is_store_function(function) && !reads(); }
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
+  // Also if a timer has sent that message.
+  bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }
   bool is_guarded() const { return !guards.empty(); }
   bool stores_count() const;  // It overwrites a key with what an unchecked counter has returned.
   bool has_new_keys() const;  // Time and again, without end.
