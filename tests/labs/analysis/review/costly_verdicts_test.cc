@@ -331,7 +331,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"route-for-europe", "", "together they may reach 20"},
     {"restarted-caller-finds-the-old-primary", "", "still answers reads"},
     {"causal-session-on-a-plain-store", "", "`causal=true`"},
-    {"cells-by-buyer", "", "cell"},
+    {"cells-by-buyer", "", "separately in each cell"},
     {"cells-never-converge", "", "another value in each cell"},
     {"copies-pile-up-on-a-link", "load", "saturated"},
     {"namesake-fails", "load", "`search` requests of `staff`"},
