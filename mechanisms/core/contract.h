@@ -53,7 +53,8 @@ struct Contract {
   // Those of them that a file sets by leaving them out of a table, with the value that this means.
   SettingValues omitted_entries{};
   std::multimap<std::string, IgnoredSettings> ignored_settings{};  // By the group that it calls.
-  bool has_cache = false;  // Its nodes answer reads from copies of their own.
+  bool has_cache = false;    // Its nodes answer reads from copies of their own.
+  bool writes_back = false;  // It confirms a write before its store has it.
   // Each node admits this many requests a second, once its burst is used up. 0: any number.
   // The engine takes it from `Settings::requests`, for every kind with such a queue.
   double max_rate = 0;

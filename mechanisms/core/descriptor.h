@@ -101,6 +101,7 @@ struct ConsistencyModes {
   std::string_view write_skew{};         // What it reads and does not write may change.
   std::string_view split_commits{};      // Its nodes may decide one transaction differently.
   std::string_view stand_ins{};          // Other nodes than its replicas may confirm a write.
+  std::string_view without_causes{};     // It may show a write before one that has led to it.
   // These are settings of a connection to it.
   std::string_view own_writes{};       // A user never sees less than they have written,
   std::string_view monotonic_reads{};  // or than they have seen before.
@@ -182,7 +183,8 @@ struct Descriptor {
   bool is_sidecar = false;
   bool keeps_master_keys = false;  // For the encrypted groups whose lines lead to it.
   bool archives_store =
-      false;  // Its disk has a store's data, so it can be encrypted as a store's is.
+      false;                 // Its disk has a store's data, so it can be encrypted as a store's is.
+  bool keeps_order = false;  // A broker hands out no message of a key before the last is done.
   bool reads_change_feed = false;  // Of the store that its line leads to.
   Costs costs{};
   std::span<const Remedy> remedies{};

@@ -35,6 +35,7 @@ core::Contract CacheServerSettings::contract(const core::GroupContext& group) co
   }
   result.has_cache = true;
   if (mode == CacheMode::write_back) {
+    result.writes_back = !offer.is_side_cache;
     offer.operations.erase(Function::txn);
     // This reason comes first, even if its store has one of its own.
     for (core::Guarantee& guarantee : offer.guarantees)

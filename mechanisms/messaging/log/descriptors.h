@@ -31,6 +31,7 @@ inline constexpr core::Descriptor kBroker{
     .operations = {core::Function::send},
     .properties = {core::Property::durable, core::Property::available},
     .companion = {.kind = "controller"},
+    .keeps_order = true,
     .costs = core::kBrokerCosts,
     .remedies = kBrokerRemedies,
 };

@@ -122,17 +122,13 @@ std::optional<BlindSpot> loss_in_brokers(const world::System& system, const Data
 }
 
 std::optional<BlindSpot> loss_in_buffers(const DataUse& write) {
-  for (const Hop& hop : write.path) {
-    if (!write.writes() || hop.callee == nullptr || !is_cache(*hop.callee) ||
-        hop.callee->connections.empty() || hop.callee->contract.offer.is_side_cache)
-      continue;
-    const std::vector<core::Guarantee>& inherited = hop.callee->connections[0].offer.guarantees;
-    for (const core::Guarantee& own : hop.callee->contract.offer.guarantees)
-      if (own.property == core::Property::durable && !own.holds &&
-          std::ranges::count(inherited, own.reason, &core::Guarantee::reason) == 0)
-        return BlindSpot{hop.callee->name, own.reason + ", so its crash loses that write",
-                         "Let it write through.", /*is_certain=*/true};
-  }
+  for (const Hop& hop : write.path)
+    if (write.writes() && hop.callee != nullptr && hop.callee->contract.writes_back)
+      return BlindSpot{
+          hop.callee->name,
+          wording::group(hop.callee->name) +
+              " acknowledges a write before it is stored, so its crash loses that write",
+          "Let it write through.", /*is_certain=*/true};
   return std::nullopt;
 }
 

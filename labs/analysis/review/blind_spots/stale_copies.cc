@@ -84,7 +84,7 @@ bool overwrites_from_message(const DataUse& write) {
 bool arrives_in_order(const DataUse& use) {
   return std::ranges::none_of(use.path, [](const Hop& hop) {
     return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
-           hop.callee->kind->descriptor.data.max_age.empty();
+           !hop.callee->kind->descriptor.keeps_order;
   });
 }
 
@@ -104,13 +104,10 @@ std::optional<BlindSpot> gap_in_session(const world::System& system, const DataU
                    "reads from " + wording::group(read.store->name) +
                        ", where a session orders the writes of only one shard",
                    "Use a store that is linearizable, or only one shard.");
-  // The remedy that gives callers those sessions says what they need from the store.
-  for (const core::Remedy& remedy : read.store->kind->descriptor.remedies)
-    if (required == Consistency::causal && remedy.callers == sessions &&
-        !has_all_settings(*read.store, remedy.settings))
-      return BlindSpot{read.store->name,
-                       wording::group(read.store->name) + " may show a write before its cause",
-                       "Give it " + wording::group(std::string(remedy.settings)) + "."};
+  if (required == Consistency::causal && has_any_setting(*read.store, modes.without_causes))
+    return BlindSpot{read.store->name,
+                     wording::group(read.store->name) + " may show a write before its cause",
+                     "Change " + wording::group(std::string(modes.without_causes)) + "."};
   if (read.timing != DataUse::Timing::awaited ||
       has_any_setting(*read.service, *read.store, sessions))
     return std::nullopt;

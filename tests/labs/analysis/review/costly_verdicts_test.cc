@@ -330,7 +330,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"causal-across-shards", "", "only one shard"},
     {"route-for-europe", "", "together they may reach 20"},
     {"restarted-caller-finds-the-old-primary", "", "still answers reads"},
-    {"causal-session-on-a-plain-store", "", "`causal=true`"},
+    {"causal-session-on-a-plain-store", "", "Change `causal=false`"},
     {"cells-by-buyer", "", "separately in each cell"},
     {"cells-never-converge", "", "another value in each cell"},
     {"copies-pile-up-on-a-link", "load", "saturated"},
