@@ -64,7 +64,8 @@ struct Guarantee {
   std::string endpoint;  // Or kStoreRequests.
   Property property{};
   bool holds = false;
-  std::string reason;  // "`sessions` is a cache, which can serve an old value"
+  std::string reason;    // "`sessions` is a cache, which can serve an old value"
+  std::string advice{};  // If it does not hold: a sentence that says what would make it hold.
   friend bool operator==(const Guarantee&, const Guarantee&) = default;
 };
 

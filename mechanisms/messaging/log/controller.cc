@@ -13,7 +13,8 @@ core::Contract Controller::Settings::contract(const core::GroupContext& group) c
                                        .property = core::Property::durable,
                                        .reason = "`" + group.name +
                                                  "` may elect a broker that lacks a confirmed "
-                                                 "message, since it has `unclean_election`"});
+                                                 "message, since it has `unclean_election`",
+                                       .advice = "Turn `unclean_election` off."});
   return result;
 }
 

@@ -37,7 +37,9 @@ core::Contract MonitorSettings::contract(const core::GroupContext& group) const 
          .reason =
              "`" + group.name +
              "` may promote a replica that lacks a confirmed write, since its `quorum` is below " +
-             std::to_string(nodes - 1)});
+             std::to_string(nodes - 1),
+         .advice = "Raise that `quorum` to " + std::to_string(nodes - 1) +
+                   ", or let writes wait for all replicas."});
   }
   return result;
 }

@@ -105,7 +105,7 @@ std::optional<BlindSpot> loss_in_failover(const world::System& system, const Hop
   std::optional<BlindSpot> loss = loss_by_own_settings(*hop.callee);
   if (!loss) loss = loss_by_connection(system, hop.caller, *hop.callee);
   if (!loss && outage == Outage::any && promise != nullptr)
-    loss = BlindSpot{hop.callee->name, promise->reason, "Change that."};
+    loss = BlindSpot{hop.callee->name, promise->reason, promise->advice};
   return loss;
 }
 
