@@ -257,7 +257,8 @@ Judgment judge_availability(Examination& examination) {
 std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   std::vector<BlindSpot> doubts =
       consistency_blind_spots(design.system, *design.requirements.consistency);
-  for (const auto find : {stale_copy, store_without_sessions, relaxed_read, unchanging_keys})
+  for (const auto find :
+       {stale_copy, store_without_sessions, relaxed_read, store_without_repair, unchanging_keys})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   for (const DataUse& use : trace_data(design.system))

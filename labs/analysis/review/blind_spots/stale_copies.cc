@@ -88,6 +88,12 @@ bool arrives_in_order(const DataUse& use) {
   });
 }
 
+bool reads_changing_key(const DataUses& uses, const DataUse& read) {
+  return read.reads() && read.store != nullptr &&
+         std::ranges::any_of(
+             uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
+}
+
 bool has_sessions(const world::Group& store) {
   return !store.kind->descriptor.consistency.own_writes.empty();
 }
@@ -193,12 +199,8 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
     return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
-    const auto changes_it = [&](const DataUse& write) {
-      return write.writes() && write.meets(read);
-    };
-    if (!read.reads() || read.store == nullptr || !read.store->kind->has_local_store ||
-        read.store->copies() == 1 || guarantees(*read.store, core::Property::linearizable) ||
-        std::ranges::none_of(uses, changes_it))
+    if (!reads_changing_key(uses, read) || !read.store->kind->has_local_store ||
+        read.store->copies() == 1 || guarantees(*read.store, core::Property::linearizable))
       continue;
     if (auto lag = has_sessions(*read.store) ? gap_in_session(system, read, required)
                                              : gap_in_quorums(system, uses, read, required))
@@ -212,12 +214,7 @@ std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency r
   const DataUses uses = trace_data(system);
   const std::vector<OwnSetting> settings = own_settings(system);
   for (const DataUse& read : uses) {
-    const auto changes_it = [&](const DataUse& write) {
-      return write.writes() && write.meets(read);
-    };
-    if (!read.reads() || read.store == nullptr ||
-        !guarantees(*read.store, core::Property::linearizable) ||
-        std::ranges::none_of(uses, changes_it))
+    if (!reads_changing_key(uses, read) || !guarantees(*read.store, core::Property::linearizable))
       continue;
     for (const OwnSetting& own : settings) {
       const bool is_on_the_way = own.callee != nullptr
@@ -227,6 +224,26 @@ std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency r
         return spot_at(read, "may read an old value from " + wording::group(read.store->name),
                        "Remove " + wording::group(own.full_name()) + ".");
     }
+  }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> store_without_repair(const world::System& system, Consistency required) {
+  if (required != Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses) {
+    if (!reads_changing_key(uses, read) || read.store->copies() == 1) continue;
+    const auto& repairs = read.store->kind->descriptor.data.repairs;
+    const auto is_off = [&](std::string_view setting) {
+      core::Duration period{};
+      core::parse(setting_of(*read.store, setting), period);
+      return !setting.empty() && period == core::Duration{} && number_of(*read.store, setting) == 0;
+    };
+    if (std::ranges::all_of(repairs, is_off))
+      return BlindSpot{read.store->name,
+                       "nothing repairs a copy in " + wording::group(read.store->name) +
+                           " that has missed a write",
+                       "Raise " + wording::group(std::string(repairs[0])) + "."};
   }
   return std::nullopt;
 }

@@ -18,6 +18,9 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
 // A linearizable store may have a setting that trades that for speed. Its kind has a remedy that undoes it.
 std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency required);
 
+// A search seldom leaves a copy behind for good, since a later write or a hint makes up for it.
+std::optional<BlindSpot> store_without_repair(const world::System& system, Consistency required);
+
 // A node that has paused with a message makes its write after a peer has made a later one, and no broker can
 // stop that (Kleppmann, How to do distributed locking, 2016).
 bool can_be_overtaken_by_peer(const DataUse& write);

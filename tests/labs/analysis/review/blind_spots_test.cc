@@ -122,6 +122,21 @@ TEST(Sessions, EndWhereALinearizableStoreIsToldToRelax) {
   EXPECT_EQ(advice("", "kind = 'spanner', settings.staleness = '5s'"), "Remove `db.staleness`.");
 }
 
+TEST(Convergence, NeedsARepairInAStoreWithoutALeader) {
+  const auto is_repaired = [](const std::string& store) {
+    const Design design = small_design(
+        "",
+        api("on.view = 'db.get', on.save = 'db.put'") + "{ name = 'db', count = 3, " + store + " }",
+        {});
+    return !store_without_repair(design.system, Consistency::eventual);
+  };
+  EXPECT_TRUE(is_repaired("kind = 'dynamo'"));
+  EXPECT_TRUE(is_repaired("kind = 'replica'"));
+  EXPECT_FALSE(is_repaired("kind = 'dynamo', settings.read_repair = 0"));
+  EXPECT_TRUE(
+      is_repaired("kind = 'dynamo', settings = { read_repair = 0, anti_entropy_every = '1m' }"));
+}
+
 TEST(Failover, OnlyACacheThatWritesBackLosesWrites) {
   const auto loses_writes = [](const std::string& mode, const std::string& store) {
     const Design design =
