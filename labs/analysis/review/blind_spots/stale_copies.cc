@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
+#include "mechanisms/interfaces/store/access.h"
 
 namespace review {
 namespace {
@@ -92,6 +93,14 @@ bool reads_changing_key(const DataUses& uses, const DataUse& read) {
   return read.reads() && read.store != nullptr &&
          std::ranges::any_of(
              uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
+}
+
+// A time that is counted back from now moves on, so such reads converge.
+bool reads_the_past(const DataUse& read, Consistency required) {
+  const std::vector<std::string>& words = read.action.arguments;
+  return read.is_in_transaction() && words.size() > 1 &&
+         words[0] == core::name_of(transactions::Op::as_of) &&
+         (required > Consistency::eventual || !words[1].starts_with('-'));
 }
 
 bool has_sessions(const world::Group& store) {
@@ -210,12 +219,15 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
 }
 
 std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency required) {
-  if (required == Consistency::eventual) return std::nullopt;
   const DataUses uses = trace_data(system);
   const std::vector<OwnSetting> settings = own_settings(system);
   for (const DataUse& read : uses) {
     if (!reads_changing_key(uses, read) || !guarantees(*read.store, core::Property::linearizable))
       continue;
+    if (reads_the_past(read, required))
+      return spot_at(read, "reads " + wording::group(read.key) + " as it was earlier",
+                     "Remove that `as-of`.");
+    if (required == Consistency::eventual) continue;
     for (const OwnSetting& own : settings) {
       const bool is_on_the_way = own.callee != nullptr
                                      ? own.callee == read.store && own.group == read.service

@@ -122,6 +122,21 @@ TEST(Sessions, EndWhereALinearizableStoreIsToldToRelax) {
   EXPECT_EQ(advice("", "kind = 'spanner', settings.staleness = '5s'"), "Remove `db.staleness`.");
 }
 
+TEST(Sessions, EndWhereATransactionReadsThePast) {
+  const auto is_fresh = [](const std::string& start, Consistency required) {
+    const Design design =
+        small_design("",
+                     api("on.view = 'db.txn " + start + " get {key}', on.save = 'db.put'") +
+                         "{ name = 'db', kind = 'spanner' }",
+                     {});
+    return !relaxed_read(design.system, required);
+  };
+  EXPECT_TRUE(is_fresh("", Consistency::read_your_writes));
+  EXPECT_FALSE(is_fresh("as-of -5ms", Consistency::read_your_writes));
+  EXPECT_TRUE(is_fresh("as-of -5ms", Consistency::eventual));
+  EXPECT_FALSE(is_fresh("as-of 1s", Consistency::eventual));
+}
+
 TEST(Convergence, NeedsARepairInAStoreWithoutALeader) {
   const auto is_repaired = [](const std::string& store) {
     const Design design = small_design(
