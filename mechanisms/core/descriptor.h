@@ -43,6 +43,8 @@ struct WorkloadControls {
   std::string_view read_share{}, key_count{}, user_count{}, value_size{};  // Names of settings.
   // The higher these are, the more it favors some keys.
   std::array<std::string_view, 2> key_skew{};
+  std::array<std::string_view, 2>
+      named_keys{};                  // Each lists keys, which may be beyond `key_count`.
   std::string_view regional_keys{};  // A switch: each region has keys of its own.
   std::string_view weights{};        // The prefix of those that give each endpoint its share.
   std::string_view more_writes{}, no_more_writes{};  // Admin commands.

@@ -25,6 +25,7 @@ inline constexpr core::Descriptor kUsers{
          .user_count = "users",
          .value_size = "value_bytes",
          .key_skew = {"keys.skew", "keys.hot_share"},
+         .named_keys = {"keys.hot", "keys.trace"},
          .regional_keys = "regional_keys",
          .weights = "request.",
          .more_writes = "surge 100 put",

@@ -121,10 +121,10 @@ class BoundProof {
   }
 
   double count_users_keys() const {
-    double most = 1;
+    std::set<const world::Group*> users;
     for (const AtomicStep& step : steps_)
-      if (is_users(*step.use.origin)) most = std::max(most, variants_of("{key}", *step.use.origin));
-    return most;
+      if (is_users(*step.use.origin)) users.insert(step.use.origin);
+    return std::max(1.0, count_keys(users));
   }
 
   // Whether that step has passed its checks for good by the time of the debt. A `limit` is checked only after

@@ -1,5 +1,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
@@ -272,11 +274,15 @@ double skew_of(const DataUse& use, double key_share) {
                                     : 1;
 }
 
+bool has_regional_keys(const world::Group& users) {
+  bool is_on = false;
+  return core::parse(setting_of(users, controls_of(users).regional_keys), is_on) && is_on;
+}
+
 double key_count_of(const world::Group& users) {
-  bool is_regional = false;
-  core::parse(setting_of(users, controls_of(users).regional_keys), is_regional);
   std::set<core::Region> regions;
-  for (std::size_t i = 0; is_regional && i < std::min(users.count, users.place.size()); ++i)
+  for (std::size_t i = 0; has_regional_keys(users) && i < std::min(users.count, users.place.size());
+       ++i)
     regions.insert(users.place[i].region);
   return number_of(users, controls_of(users).key_count) *
          std::max(1.0, static_cast<double>(regions.size()));
@@ -297,6 +303,27 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
   for (const char* const like_key : {"{key}", "{item}", "{result}"})
     if (mentions(pattern, like_key)) variants *= std::max(1.0, keys);
   return variants;
+}
+
+double count_keys(const std::set<const world::Group*>& groups) {
+  std::map<std::size_t, double> numbered;  // By their digits, since `k7` is another key than `k07`.
+  std::set<std::string> named;
+  double regional = 0;
+  for (const world::Group* users : groups) {
+    const double count = number_of(*users, controls_of(*users).key_count);
+    const std::size_t digits = std::to_string(std::lround(count) - 1).size();
+    if (has_regional_keys(*users)) regional += key_count_of(*users);
+    else numbered[digits] = std::max(numbered[digits], count);
+    for (const std::string_view setting : controls_of(*users).named_keys)
+      for (const std::string& key : core::split_words(setting_of(*users, setting)))
+        if (double number = 0;
+            !mentions(key, "..") && !(can_be_same_key(key, "{key}") && key.size() == digits + 1 &&
+                                      core::parse(key.substr(1), number) && number < count))
+          named.insert(key);
+  }
+  double total = regional + static_cast<double>(named.size());
+  for (const auto& [digits, count] : numbered) total += count;
+  return total;
 }
 
 double shards_in_use(const DataUse& use) {

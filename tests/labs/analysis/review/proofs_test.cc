@@ -123,6 +123,12 @@ TEST(RuleProof, ABoundFollowsFromAnyStockThatPaysForIt) {
        "without any check"},
       {"at most 3 sold", "on.buy = 'db.txn get {key} require 1 add {key} -1 add sold 1'",
        "reach 6"},
+      {"at most 2 sold", "on.buy = 'db.create seat:{key}; db.add sold'", "proved", "work 1ms",
+       ", keys.hot = 'k1'"},
+      {"at most 2 sold", "on.buy = 'db.create seat:{key}; db.add sold'", "reach 3", "work 1ms",
+       ", keys.hot = 'k01'"},
+      {"at most 2 sold", "on.buy = 'db.create seat:{key}; db.add sold'", "reach 4", "work 1ms",
+       ", keys.trace = 'k0 a b'"},
       {"at most 3 sold:*", "on.buy = 'db.txn get {key} require 1 add {key} -1 add sold:{key} 1'",
        "proved"},
       {"at most 9 sold", "on.buy = 'db.add taken limit 9; db.add sold'", "proved"},
@@ -135,6 +141,21 @@ TEST(RuleProof, ABoundFollowsFromAnyStockThatPaysForIt) {
        "proved"},
       {"k* is never negative", "on.pay = 'db.txn get {key} require 1 add {key} -2'", "reach -1"},
   });
+}
+
+TEST(RuleProof, KeysWithMoreDigitsAreOtherKeys) {
+  const auto outcome = [](const std::string& count) {
+    const Design design = small_design("keys.count = 20",
+                                       api("on.buy = 'db.create seat:{key}; db.add sold'") +
+                                           "{ name = 'db', kind = 'database' }, { name = 'staff', "
+                                           "kind = 'users', to = ['api'], settings.keys.count = " +
+                                           count + " }",
+                                       {{"rules", "at most 20 sold"}});
+    const auto gap = gap_in_proof({&design.system}, design.requirements.rules.at(0));
+    return gap ? gap->clause : "proved";
+  };
+  EXPECT_EQ(outcome("15"), "proved");
+  EXPECT_TRUE(program::has(outcome("5"), "reach 25"));
 }
 
 TEST(RuleProof, AStockMayBeRefilledOnlyAtAPrice) {
