@@ -95,7 +95,9 @@ bool has_separate_shards(const world::System& system) {
 }
 
 // The last access before the read that has written or seen a newer value; null if there is none.
-const Access* proof_of_staleness(const Accesses& accesses, const Access& read, bool by_same_user) {
+const Access* proof_of_staleness(const Accesses& accesses, const Access& read, Promise promise) {
+  const bool by_same_user =
+      promise == Promise::read_your_writes || promise == Promise::monotonic_reads;
   const Access* proof = nullptr;
   std::set<std::string> newer;
   for (const Access& other : accesses) {
@@ -108,9 +110,10 @@ const Access* proof_of_staleness(const Accesses& accesses, const Access& read, b
     if (!other.is_read()) newer.insert(other.call.value);
     const bool counts = other.is_ok() && other.last_event < read.first_event &&
                         (!by_same_user || other.call.process == read.call.process);
-    if (counts &&
-        (!other.is_read() || (proof == nullptr && newer.contains(other.result.value.value_or("")))))
-      proof = &other;
+    const bool has_seen_newer =
+        other.is_read() && proof == nullptr && newer.contains(other.result.value.value_or(""));
+    const bool has_written = !other.is_read() && promise != Promise::monotonic_reads;
+    if (counts && (has_written || has_seen_newer)) proof = &other;
   }
   return proof;
 }
@@ -126,10 +129,8 @@ std::string describe_anomaly(const Accesses& accesses, const Access& read,
   if (promise == Promise::linearizable && read.result.value && !read.result.siblings.empty())
     return "A user read " + std::to_string(read.result.siblings.size() + 1) +
            " conflicting values of " + read.key + " at once.";
-  const bool is_session =
-      promise == Promise::read_your_writes || promise == Promise::monotonic_reads;
   const Access* const proof =
-      read.is_read() && read.is_ok() ? proof_of_staleness(accesses, read, is_session) : nullptr;
+      read.is_read() && read.is_ok() ? proof_of_staleness(accesses, read, promise) : nullptr;
   if (proof == nullptr)
     return "The history is not " + core::text(promise) + ": " +
            core::abbreviate(verdict.reason, 200) + ".";
