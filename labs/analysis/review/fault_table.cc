@@ -30,7 +30,9 @@ std::string lasting_errors(const Impact& impact) {
 
 std::pair<Harm, std::string> notice_of(const LoadResult& calm, const Trial& trial) {
   const Impact& impact = trial.impact;
-  if (!impact.recovery) return {Harm::severe, lasting_errors(impact)};
+  if (!impact.recovery)
+    return {Harm::severe,
+            (impact.onset > core::Duration{} ? "later: " : "") + lasting_errors(impact)};
   if (trial.loss && trial.loss->lost > 0)
     return {Harm::severe, strings::format_count(trial.loss->lost, "write") + " lost"};
   if (impact.backlog) return {Harm::severe, "backlog grows"};
