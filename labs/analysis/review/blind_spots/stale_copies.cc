@@ -5,6 +5,7 @@
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
 #include "mechanisms/interfaces/store/access.h"
 
@@ -283,6 +284,37 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
                          " for good if an old message is held up",
                      "Let a timer write it again, or let one node read it from a log.");
   }
+  return std::nullopt;
+}
+
+const Hop* retry_that_overtakes(const world::System& system, const DataUses& uses,
+                                const DataUse& write) {
+  if (write.timing != DataUse::Timing::awaited ||
+      !(core::is_overwrite(write.function) || write.function == core::Function::del) ||
+      write.is_volatile() || write.has_new_keys() || write.is_guarded() || write.action.fenced)
+    return nullptr;
+  const auto differs = [&](const DataUse& other) {
+    return other.writes() && other.meets(write) &&
+           (other.function != write.function || other.value != write.value ||
+            (write.function == core::Function::put && mentions(write.value, "{")));
+  };
+  const auto reads_it = [&](const DataUse& read) { return read.reads() && read.meets(write); };
+  return std::ranges::any_of(uses, differs) && std::ranges::any_of(uses, reads_it)
+             ? first_retry(system, write.path)
+             : nullptr;
+}
+
+std::optional<BlindSpot> late_attempt(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& write : uses)
+    if (const Hop* const retry = retry_that_overtakes(system, uses, write))
+      return BlindSpot{retry->caller->name,
+                       "a call from " + wording::group(retry->caller->name) + " to " +
+                           wording::group(retry->callee->name) +
+                           " may be retried, and its first attempt may then overwrite a newer " +
+                           wording::group(write.key),
+                       "Do not retry it, or note its `{id}` in the same transaction."};
   return std::nullopt;
 }
 

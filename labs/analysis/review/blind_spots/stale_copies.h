@@ -26,6 +26,12 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
 bool can_be_overtaken_by_peer(const DataUse& write);
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required);
 
+// Likewise, an attempt that its caller has given up on may write after the retry, and after later requests.
+// Returns the call that is retried, or null if that can do no harm to this write.
+const Hop* retry_that_overtakes(const world::System& system, const DataUses& uses,
+                                const DataUse& write);
+std::optional<BlindSpot> late_attempt(const world::System& system, Consistency required);
+
 // The few keys of a search are all created before its first fault. If they never change again, then no
 // read can show that a write was late or lost.
 std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required);

@@ -102,6 +102,34 @@ Episodes stall_subscribers(const world::World& world) {
            {"pause " + names, "resume " + names, names + " paused until others had taken over"}}};
 }
 
+core::Duration timeout_of(const Hop& call) {
+  core::Duration timeout = 1s;
+  core::parse(setting_of(*call.caller, world::connection_prefix(call.callee->name) + "timeout"),
+              timeout);
+  return timeout;
+}
+
+// One node of each group whose callers retry sleeps with their first attempts, again and again. It wakes
+// when the retries and some later writes are done.
+Episodes stall_first_attempts(const world::World& world) {
+  const world::System& system = world.system();
+  const DataUses uses = trace_data(system);
+  std::set<core::NodeId> nodes;
+  core::Duration timeout{};
+  for (const DataUse& use : uses)
+    if (const Hop* const retry = retry_that_overtakes(system, uses, use)) {
+      nodes.insert(nodes_of(system, retry->callee->name).front());
+      timeout = std::max(timeout, timeout_of(*retry));
+    }
+  const std::string names = selector_of(world, {nodes.begin(), nodes.end()});
+  const core::Duration pause = timeout + 100ms, length = search_length(system);
+  Episodes episodes;
+  for (core::Duration at = 200ms; !nodes.empty() && at + pause < length; at += pause + 500ms)
+    episodes.push_back(
+        {at, at + pause, {"pause " + names, "resume " + names, names + " paused past a timeout"}});
+  return episodes;
+}
+
 // Each cache beside its callers misses the invalidations of a moment, again and again. The users pause until those have timed
 // out, since a later write would make up for them.
 Episodes isolate_caches(const world::World& world) {
@@ -141,6 +169,7 @@ std::vector<Aim> aims_at_consistency(const world::System& system, Consistency re
     return aims;
   }
   aims.push_back({strand_leaders, 3, Aim::Timing::awaits_reactions});
+  aims.push_back({stall_first_attempts, 12, Aim::Timing::exact});
   if (store_without_sessions(system, required))
     aims.push_back({alternate_halves, 6, Aim::Timing::usual});
   // A checker sees a stale read only if the same user has written the older value too, which takes some luck.

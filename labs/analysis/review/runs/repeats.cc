@@ -55,4 +55,12 @@ std::vector<std::size_t> repeats_of(const world::System& system, const std::vect
   return lengths;
 }
 
+const Hop* first_retry(const world::System& system, const std::vector<Hop>& path) {
+  const std::vector<OwnSetting> settings = own_settings(system);
+  for (const Hop& hop : path)
+    if (hop.callee != nullptr && (is_retried(hop, settings) || is_retried_by_sidecar(system, hop)))
+      return &hop;
+  return nullptr;
+}
+
 }  // namespace review

@@ -6,5 +6,7 @@ namespace review {
 
 // The lengths of those beginnings of the path that end in such a hop.
 std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path);
+// The first call on that path whose caller gives up on an attempt, and makes a new one. Null if there is none.
+const Hop* first_retry(const world::System& system, const std::vector<Hop>& path);
 
 }  // namespace review

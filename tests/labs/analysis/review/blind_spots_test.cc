@@ -95,6 +95,23 @@ TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
   EXPECT_TRUE(is_sound("queue", "count = 2, on.every-5s = 'db.get row; db.put view {result}'"));
 }
 
+TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
+  const auto is_sound = [](const std::string& users, const std::string& steps) {
+    const Design design = small_design(
+        users,
+        api("on.view = 'db.get', on.save = '" + steps + "'") + "{ name = 'db', kind = 'database' }",
+        {});
+    return !late_attempt(design.system, Consistency::read_your_writes);
+  };
+  const std::string retries = "to.api.retry.attempts = 2";
+  EXPECT_TRUE(is_sound("", "db.put"));
+  EXPECT_FALSE(is_sound(retries, "db.put"));
+  EXPECT_TRUE(is_sound(retries, "db.put {key} seen"));
+  EXPECT_FALSE(is_sound(retries, "db.put {key} seen', on.forget = 'db.delete"));
+  EXPECT_TRUE(is_sound(retries, "db.put order:{id}"));
+  EXPECT_TRUE(is_sound(retries, "db.txn expect done:{id} \"\" put done:{id} 1 put {key} {value}"));
+}
+
 TEST(CallGraph, MustLeadToEachHandlerThatRuns) {
   const Design design = small_design(
       "", api("on.view = 'work 1ms'") + "{ name = 'old', kind = 'service', on.view = 'work 1ms' }",
