@@ -77,9 +77,9 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
 }
 
 bool overwrites_from_message(const DataUse& write) {
-  return write.timing == DataUse::Timing::message && write.function == core::Function::put &&
-         !write.is_volatile() && !write.has_new_keys() && mentions(write.value, "{") &&
-         !write.is_guarded() && !write.action.fenced;
+  return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
+         write.function == core::Function::put && !write.is_volatile() && !write.has_new_keys() &&
+         mentions(write.value, "{") && !write.is_guarded() && !write.action.fenced;
 }
 
 // A log holds up a partition until its message is done. Other brokers hand out the next one.
@@ -265,20 +265,28 @@ bool can_be_overtaken_by_peer(const DataUse& write) {
   return overwrites_from_message(write) && write.service->shard_size() > 1;
 }
 
-std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency) {
+std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required) {
   const DataUses uses = trace_data(system);
   for (const DataUse& write : uses) {
+    if (!overwrites_from_message(write) || !is_served_later(uses, write)) continue;
+    // Even a single reader of a log goes back to its last commit after a crash.
+    if (required > Consistency::eventual)
+      return spot_at(
+          write,
+          "brings back an old " + wording::group(write.key) + " if a message comes late or again",
+          "Read the original, or ask for eventual consistency.");
     const auto repairs = [&](const DataUse& other) {
       return renews_all(uses, other, write, write);
     };
-    const auto is_original = [&](const DataUse& other) {
+    // A row that its request has written first, or a copy that another subscriber makes.
+    const auto is_other_copy = [&](const DataUse& other) {
       return other.request == write.request && other.writes() && !other.is_volatile() &&
-             other.timing == DataUse::Timing::awaited && !other.has_new_keys();
+             !other.has_new_keys() &&
+             (other.timing == DataUse::Timing::awaited ||
+              (other.function != core::Function::add && !other.meets(write)));
     };
-    const bool is_at_risk = can_be_overtaken_by_peer(write) ||
-                            (overwrites_from_message(write) && !arrives_in_order(write));
-    if (is_at_risk && is_served_later(uses, write) && std::ranges::any_of(uses, is_original) &&
-        std::ranges::none_of(uses, repairs))
+    if ((can_be_overtaken_by_peer(write) || !arrives_in_order(write)) &&
+        std::ranges::any_of(uses, is_other_copy) && std::ranges::none_of(uses, repairs))
       return spot_at(write,
                      "overwrites a newer " + wording::group(write.key) +
                          " for good if an old message is held up",
