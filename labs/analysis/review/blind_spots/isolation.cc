@@ -6,22 +6,25 @@
 namespace review {
 namespace {
 
-bool depends_on_value(const DataUse& use) {
-  return use.reads() || use.function == core::Function::create ||
-         use.function == core::Function::cas;
-}
-
 // Its order among other requests makes a difference to one of them. Two that only add do not conflict.
 bool conflicts(const DataUses& uses, const DataUse& use) {
   return !use.is_volatile() && std::ranges::any_of(uses, [&](const DataUse& other) {
     const bool are_private = use.has_new_keys() && other.has_new_keys();
     return !are_private && other.meets(use) &&
-           ((depends_on_value(use) && other.writes()) || (use.writes() && depends_on_value(other)));
+           ((use.depends_on_value() && other.writes()) ||
+            (use.writes() && other.depends_on_value()));
   });
 }
 
 bool is_same_step(const DataUse& use, const DataUse& other) {
   return use.request == other.request && use.path.back().id == other.path.back().id;
+}
+
+// The message whose handler has led to that use. 0 if there is none.
+std::size_t last_message(const DataUse& use) {
+  const auto sent =
+      std::find_if_not(use.path.rbegin(), use.path.rend(), std::mem_fn(&Hop::is_awaited));
+  return sent == use.path.rend() ? 0 : sent->id;
 }
 
 // One is a call, and the other is part of what serves that call.
@@ -67,8 +70,8 @@ std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& fir
             first.store->kind->has_local_store && second.store->kind->has_local_store);
   };
   for (const DataUse& second : uses)
-    if (second.request == first.request && !second.is_sent_as_message() && is_elsewhere(second) &&
-        !is_nested(first, second) && conflicts(uses, second))
+    if (second.request == first.request && last_message(second) == last_message(first) &&
+        is_elsewhere(second) && !is_nested(first, second) && conflicts(uses, second))
       return spot_at(first,
                      "uses " + wording::group(first.key) + " and " + wording::group(second.key) +
                          " in separate steps, and another request can come between them",
@@ -82,9 +85,7 @@ std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consisten
   if (required != Consistency::serializable) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
-    if (use.is_sent_as_message() || std::ranges::none_of(use.path, &Hop::is_of_handler) ||
-        !conflicts(uses, use))
-      continue;
+    if (std::ranges::none_of(use.path, &Hop::is_of_handler) || !conflicts(uses, use)) continue;
     if (auto spot = use.reads() ? weak_transaction(uses, use) : std::nullopt) return spot;
     if (auto spot = separate_steps(uses, use)) return spot;
   }

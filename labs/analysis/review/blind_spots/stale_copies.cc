@@ -326,6 +326,21 @@ std::optional<BlindSpot> late_attempt(const world::System& system, Consistency r
   return std::nullopt;
 }
 
+std::optional<BlindSpot> late_write_before_check(const world::System& system,
+                                                 Consistency required) {
+  if (required < Consistency::read_your_writes) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& check : uses)
+    for (const DataUse& write : uses)
+      if (check.timing == DataUse::Timing::awaited && check.writes() && check.depends_on_value() &&
+          write.timing == DataUse::Timing::message && write.writes() && write.meets(check))
+        return spot_at(check,
+                       "checks " + wording::group(check.key) +
+                           ", which a subscriber changes after the user's answer",
+                       "Change it before the answer, or ask for eventual consistency.");
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required) {
   if (required == Consistency::eventual) return std::nullopt;
   const DataUses uses = trace_data(system);

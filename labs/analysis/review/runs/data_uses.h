@@ -65,6 +65,10 @@ struct DataUse {
   }
   bool reads() const { return function == core::Function::get || searches(); }
   bool writes() const { return core::is_store_function(function) && !reads(); }
+  bool depends_on_value() const {
+    return reads() || function == core::Function::create || function == core::Function::cas ||
+           action.limit;
+  }
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   // Also if a timer has sent that message.
