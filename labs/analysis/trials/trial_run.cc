@@ -91,12 +91,14 @@ void read_final_values(TrialRun& run) {
 
 Lags longest_lags(const outcome::Account& account, core::Time from, core::Time until) {
   Lags lags;
+  // A reading between two ticks would be their mean.
+  const core::Time tick = from - from.time_since_epoch() % outcome::kTick;
   for (const outcome::Subscription& messages : account.subscriptions(from, until)) {
     if (messages.published + messages.waiting == 0) continue;
     core::Duration& longest = lags[strings::to_lower(messages.subscriber)];
     for (const outcome::Backlog& backlog :
-         account.backlog_series(messages, from, outcome::kTick, (until - from) / outcome::kTick))
-      longest = std::max({longest, backlog.oldest_age, backlog.overtaken_age});
+         account.backlog_series(messages, tick, outcome::kTick, (until - tick) / outcome::kTick))
+      longest = std::max({longest, backlog.oldest_age, backlog.hidden_age});
   }
   return lags;
 }

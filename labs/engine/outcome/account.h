@@ -22,7 +22,9 @@ inline constexpr core::Duration kTick = std::chrono::milliseconds(250);
 struct Backlog {
   std::uint64_t waiting = 0;
   core::Duration oldest_age{};
-  core::Duration overtaken_age{};  // Of the oldest message that counts as lost, and may yet arrive.
+  // The longest wait that this leaves out: of a message that was done within the last tick, or that
+  // counts as lost and may yet arrive.
+  core::Duration hidden_age{};
 };
 
 // What the nodes have done since the start of the run or, with since(), in a period.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 namespace outcome {
 
@@ -73,8 +74,7 @@ void SubscriptionLog::on_processed(const core::TopicFact& fact, core::Time now, 
   if (found != messages_.end() && found->second.state == State::processed) {
     if (!fact.to_all_members) ++total(totals, kDoubled);
     // The first member has ended its wait in the backlog, but the slowest decides its lag.
-    else if (now - found->second.since > kTick)
-      overtaken_peaks_.add(now, now - found->second.since);
+    else longest_wait_ = std::max(longest_wait_, now - found->second.since);
     return;
   }
   ++total(totals, kProcessed);
@@ -98,6 +98,7 @@ void SubscriptionLog::on_processed(const core::TopicFact& fact, core::Time now, 
 
 // Half the time, so that a backlog that grows slowly is seen as one before it could seem lost.
 void SubscriptionLog::on_attempt(core::Time published, core::Time now) {
+  longest_wait_ = std::max(longest_wait_, now - published);
   if (now - published > kLostAfter / 2) last_old_attempt_ = now;
 }
 
@@ -134,13 +135,13 @@ core::Duration SubscriptionLog::oldest_age(core::Time now) const {
 }
 
 void SubscriptionLog::on_tick(core::Time tick, Totals& totals) {
-  const core::Duration overtaken =
-      overtaken_.empty() ? core::Duration{} : tick - overtaken_.begin()->second;
+  core::Duration hidden = std::exchange(longest_wait_, {});
+  if (!overtaken_.empty()) hidden = std::max(hidden, tick - overtaken_.begin()->second);
   total(totals, kOldestMs) = core::to_ms(oldest_age(tick));
-  total(totals, kOvertakenMs) = core::to_ms(overtaken);
+  total(totals, kHiddenMs) = core::to_ms(hidden);
   if (tallied_age_) return;
   oldest_peaks_.on_tick(tick, oldest_age(tick));
-  overtaken_peaks_.on_tick(tick, overtaken);
+  hidden_peaks_.on_tick(tick, hidden);
 }
 
 Backlog SubscriptionLog::backlog_at(core::Time at, core::Time now, const Totals& totals) const {
@@ -152,7 +153,7 @@ Backlog SubscriptionLog::backlog_at(core::Time at, core::Time now, const Totals&
   return {.waiting = reading.count(first_column_ + kWaiting),
           .oldest_age = at > totals.last_tick() ? oldest_age(std::min(at, now + kTick))
                                                 : saved_age(kOldestMs, oldest_peaks_),
-          .overtaken_age = saved_age(kOvertakenMs, overtaken_peaks_)};
+          .hidden_age = saved_age(kHiddenMs, hidden_peaks_)};
 }
 
 Subscription SubscriptionLog::between(core::Time from, core::Time until, core::Time now,
@@ -173,7 +174,7 @@ Subscription SubscriptionLog::between(core::Time from, core::Time until, core::T
 std::size_t SubscriptionLog::memory_usage() const {
   constexpr std::size_t kMessageBytes = 64, kWaitingBytes = 64;
   return sizeof(*this) + messages_.size() * kMessageBytes +
-         (waiting_.size() + overtaken_.size() + oldest_peaks_.size() + overtaken_peaks_.size()) *
+         (waiting_.size() + overtaken_.size() + oldest_peaks_.size() + hidden_peaks_.size()) *
              kWaitingBytes +
          anonymous_.size() * sizeof(Batch) + finished_.size() * sizeof(std::uint64_t);
 }

@@ -20,12 +20,13 @@ namespace outcome {
 class AgePeaks {
  public:
   void on_tick(core::Time tick, core::Duration age);
-  void add(core::Time at, core::Duration age);
   // What the next peak shows the age to have been, at least.
   core::Duration age_at(core::Time at) const;
   std::size_t size() const { return peaks_.size(); }
 
  private:
+  void add(core::Time at, core::Duration age);
+
   std::map<core::Time, core::Duration> peaks_;
   std::pair<core::Time, core::Duration> last_{};
 };
@@ -58,8 +59,8 @@ class SubscriptionLog {
     kDoubled,
     kLost,
     kWaiting,
-    kOldestMs,     // Only as of the last tick.
-    kOvertakenMs,  // Likewise.
+    kOldestMs,  // Only as of the last tick.
+    kHiddenMs,  // Likewise.
     kColumns
   };
   enum class State : std::uint8_t { waiting, processed, lost };
@@ -96,8 +97,9 @@ class SubscriptionLog {
   std::deque<Batch> anonymous_;         // The waiting messages beyond the capacity.
   std::deque<std::uint64_t> finished_;  // They are forgotten in this order.
   core::Time last_old_attempt_{};       // When the subscriber last worked on its backlog.
+  core::Duration longest_wait_{};       // Of the messages that were handled since the last tick.
   std::optional<core::Duration> tallied_age_;
-  AgePeaks oldest_peaks_, overtaken_peaks_;
+  AgePeaks oldest_peaks_, hidden_peaks_;
 };
 
 }  // namespace outcome
