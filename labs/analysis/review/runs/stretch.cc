@@ -209,26 +209,29 @@ Direction relay_direction(const std::vector<double>& lengths, std::uint64_t publ
   return direction_of(lengths, published);
 }
 
-// For the largest change, from its store to the relay. No gauge sees that.
-double seconds_to_reach(const world::System& system, const world::Group& relay) {
+// For the largest change, from its store to the relay. No gauge sees that. The relay asks again only when
+// it has an answer, so a change that has just missed one waits a round trip before it sets out.
+double seconds_to_reach(const world::World& world, const world::Group& relay) {
+  const world::System& system = world.system();
+  const core::Locations locations = locate_nodes(system);
   const DataUses uses = trace_data(system);
-  const auto region_of = [&](const world::Group& group) {
-    const std::vector<core::Location> places = places_of(system, group);
-    return places.empty() ? core::Location{} : core::Location{places.back().region};
-  };
   double longest = 0;
   for (const DataUse& write : uses) {
     if (!write.writes() || write.store == nullptr ||
         std::ranges::count(relay.to, write.store->name) == 0)
       continue;
-    const core::Location from = region_of(*write.store), to = region_of(relay);
-    std::uint64_t bandwidth = system.link.bandwidth;
-    if (from != to && (bandwidth == 0 || bandwidth > system.link.regions.bandwidth))
-      bandwidth = system.link.regions.bandwidth;
-    const double sending =
-        bandwidth > 0 ? value_bytes(uses, write) / static_cast<double>(bandwidth) : 0;
-    longest =
-        std::max(longest, seconds(system.link.delay + core::round_trip(from, to) / 2) + sending);
+    const Nodes nodes = nodes_of(system, write.store->name), leaders = leaders_among(world, nodes);
+    for (const core::NodeId writer : leaders.empty() ? nodes : leaders)
+      for (const core::NodeId reader : nodes_of(system, relay.name)) {
+        const core::Location from{locations.of(writer).region}, to{locations.of(reader).region};
+        std::uint64_t bandwidth = system.link.bandwidth;
+        if (from != to && (bandwidth == 0 || bandwidth > system.link.regions.bandwidth))
+          bandwidth = system.link.regions.bandwidth;
+        const double sending =
+            bandwidth > 0 ? value_bytes(uses, write) / static_cast<double>(bandwidth) : 0;
+        longest = std::max(
+            longest, 3 * seconds(system.link.delay + core::round_trip(from, to) / 2) + sending);
+      }
   }
   return longest;
 }
@@ -363,7 +366,7 @@ core::Duration relay_delay(const Experiment& experiment, const outcome::Outcome&
   double on_the_way = 0;
   for (const world::Group& group : experiment.system().groups)
     if (group.kind->descriptor.reads_change_feed && !group.kind->descriptor.archives_store)
-      on_the_way = std::max(on_the_way, seconds_to_reach(experiment.system(), group));
+      on_the_way = std::max(on_the_way, seconds_to_reach(experiment.world(), group));
   return from_seconds(longest + on_the_way);
 }
 
