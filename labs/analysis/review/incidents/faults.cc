@@ -339,7 +339,9 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
     is_real_mix = floor <= warm->rarest_rate();
     warm->set_pace({.floor = floor});
     users_began = warm->now();
+    const Experiment cold = *warm;
     warm_up(*warm, design);
+    if (has_adapted(*warm, cold)) await_scaling_in(*warm, design, kBriefEffort.events);
     calm = measure_until_stable(*warm, design, {.requests = 1000, .events = kBriefEffort.events});
     // The roles of a group with locks change with each request.
     const bool has_scaled_out = surge == 1 && load.settled && has_adapted(*warm, *load.settled) &&

@@ -376,6 +376,24 @@ void warm_up(Experiment& experiment, const Design& design) {
                                                            10 * affordable_time(experiment)));
 }
 
+void await_scaling_in(Experiment& experiment, const Design& design, double events) {
+  for (const world::Group& group : design.system.groups) {
+    const std::string name(group.kind->descriptor.workers.cooldown), own = setting_of(group, name);
+    const auto is_of_autoscaler = [&](const auto& setting) {
+      return setting.first.starts_with(name.substr(0, name.rfind('.') + 1));
+    };
+    core::Duration cooldown{};
+    if (!core::parse(own, cooldown) || std::ranges::none_of(group.settings, is_of_autoscaler))
+      continue;
+    const core::Duration waited =
+        measure_up_to(experiment, design, cooldown * 3 / 2, events).usage.length;
+    if (waited > cooldown) continue;
+    experiment.set(group.name, name, core::text(waited / 2));
+    experiment.run_for(waited / 2);
+    experiment.set(group.name, name, own);
+  }
+}
+
 void slow_down_for(Experiment& experiment, core::Duration length) {
   constexpr double kRequestsOfEachKind = 400;
   experiment.set_pace({.floor = experiment.pace().floor,

@@ -98,6 +98,9 @@ LoadResult measure_up_to(Experiment& experiment, const Design& design, core::Dur
 LoadResult measure_until_stable(Experiment& experiment, const Design& design, const Effort& effort);
 // Starts the users, at the experiment's pace.
 void warm_up(Experiment& experiment, const Design& design);
+// An autoscaler may have added nodes for the cold start, which do not stay. If its cooldown is too long to
+// wait for, that is cut short once.
+void await_scaling_in(Experiment& experiment, const Design& design, double events);
 // To a load that is cheap to simulate for that long, and still has every kind of request.
 void slow_down_for(Experiment& experiment, core::Duration length);
 void run_lightly_for(Experiment& experiment, core::Duration length);  // And then resumes its pace.

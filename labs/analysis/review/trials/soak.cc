@@ -469,22 +469,6 @@ void leave_room_for_preload(const Design& design, world::System& system) {
   }
 }
 
-// An autoscaler may have added nodes for the cold start, which do not stay. If its cooldown is too long to
-// wait for, that is cut short once.
-void await_scaling_in(Experiment& experiment, const Design& design) {
-  const double events = 1e6 * (2 + design.assumptions.soak_events);
-  for (const OwnSetting& own : own_settings(design.system)) {
-    if (own.name != own.group->kind->descriptor.workers.cooldown) continue;
-    const core::Duration waited =
-        measure_up_to(experiment, design, own.time() * 3 / 2, events).usage.length;
-    if (waited > own.time()) continue;
-    const std::string set = "set " + own.group->name + " " + own.name + "=";
-    experiment.give(set + core::text(waited / 2));
-    experiment.run_for(waited / 2);
-    experiment.give(set + own.value);
-  }
-}
-
 // A short peak may be over before an autoscaler has reacted, and the rest of the soak would hide that.
 void add_short_peak(Experiment experiment, const Design& design, LoadResult& soak) {
   const core::Duration length = from_seconds(std::max(1.0, design.requirements.shortest_peak));
@@ -578,7 +562,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
       static_cast<double>(warm.world().event_count() - first_event + 1) /
           seconds(warm.now() - began) +
       cost_of_new_data(system);
-  await_scaling_in(warm, design);
+  await_scaling_in(warm, design, 1e6 * (2 + design.assumptions.soak_events));
   return runner.map(loads, [&](const LoadResult& load) {
     const double factor = load.point.rate / usual_rate;
     Experiment experiment = warm;
