@@ -206,6 +206,38 @@ void await_use_of_lock(Experiment& experiment, const Baseline& baseline, const N
   }
 }
 
+// The endpoint of which a far larger share is declined. Empty if there is none.
+std::string declines_more(const outcome::Outcome& outcome, const outcome::Outcome& usual) {
+  RequestClasses before = request_classes(usual);
+  for (const auto& [name, requests] : request_classes(outcome)) {
+    const auto answered = static_cast<double>(requests.answered());
+    const double expected = answered * static_cast<double>(before[name].declined) /
+                            std::max(1.0, static_cast<double>(before[name].answered()));
+    if (static_cast<double>(requests.declined) >
+        expected + 4 * std::sqrt(expected) + 3 + 0.02 * answered)
+      return name;
+  }
+  return "";
+}
+
+// To be declined is no failure, unless a fault has taken what the check looks for. Stocks also run out
+// without one, so the run is compared with its twin.
+Doubt gap_in_declines(const Baseline& baseline, const Fault& fault) {
+  Experiment broken = *baseline.warm, whole = *baseline.warm;
+  const core::Time limit = whole.now() + time_to_resume(baseline.design);
+  inject(broken, fault);
+  const auto measure = [&](Experiment& run) {
+    run.run_for(std::max<core::Duration>(limit - run.now(), 0s));
+    return measure_window(run, baseline.design, baseline.quiet);
+  };
+  const LoadResult after = measure(broken);
+  const std::string name = declines_more(after.outcome, measure(whole).outcome);
+  if (name.empty()) return {};
+  return {"But far more of the " + name +
+              " are declined than without that fault. Keep what their check needs in a store.",
+          after.point.run};
+}
+
 // A proxy may have another group to turn to, and a handler may have a fallback.
 bool cannot_do_without(world::Group caller, const world::Group& callee) {
   if (std::ranges::count(caller.to, callee.name) == 0 || callee.contract.offer.is_side_cache ||
@@ -426,6 +458,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
                       ? watch(experiment, baseline, began, kDetectionTime)
                       : wait_out(experiment, baseline, began,
                                  fault.type == FaultType::restart ? Nodes{} : fault.victims);
+  const bool is_declining = !declines_more(impact.outcome, baseline.calm.outcome).empty();
   if (fault.type != FaultType::slow) confirm_recovery(experiment, baseline, began, impact);
   if (!is_whole_group && !impact.exceeds(time_to_resume(baseline.design)))
     impact.stall = excessive_wait(experiment, baseline, began).value_or(impact.stall);
@@ -448,6 +481,8 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   if (!is_whole_group && fault.type != FaultType::restart && !fault.repair.empty() &&
       !impact.is_lasting())
     check_long_outage(experiment, baseline, fault, began, impact);
+  if (is_declining && !impact.is_lasting() && impact.later_risk.empty())
+    impact.later_risk = gap_in_declines(baseline, fault);
   return impact;
 }
 
