@@ -69,6 +69,11 @@ class IncidentFinder {
   // A slow request may still have been under way at the next command.
   static std::string command_behind(const Outage& outage,
                                     const std::vector<GivenCommand>& commands) {
+    // The repair of a brief fault comes too late to be its cause.
+    if (const auto repair = std::ranges::upper_bound(commands, outage.until, {}, &GivenCommand::at);
+        outage.until < outage.blamed_until && repair != commands.begin() &&
+        repair[-1].at + kTick > outage.from)
+      return repair[-1].text;
     const auto next =
         std::ranges::upper_bound(commands, outage.blamed_until, {}, &GivenCommand::at);
     const bool was_calm =

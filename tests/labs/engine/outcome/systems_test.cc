@@ -56,6 +56,17 @@ TEST(Outcome, BlamesACrashForTheSlowRequestsThatItHasCutOff) {
   EXPECT_TRUE(verdict.ends_with("after `crash api`.")) << verdict;
 }
 
+TEST(Outcome, DoesNotBlameTheRepairOfABriefFault) {
+  SystemRun run(users_of_api("rate = 100") + kPlainApi);
+  run.run_for(5s);
+  run.apply("partition users | api");
+  run.run_for(200ms);
+  run.apply("heal");
+  run.run_for(4s);
+  const std::string verdict = summarize(run.stats.account()).verdict;
+  EXPECT_NE(verdict.find("after `partition"), verdict.npos) << verdict;
+}
+
 TEST(Outcome, DoesNotVouchForMessagesThatAreStillMissing) {
   SystemRun run(R"(group = [
     { name = "users", kind = "users", count = 1, to = ["api"], settings.rate = 100 },
