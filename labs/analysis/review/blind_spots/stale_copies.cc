@@ -154,6 +154,39 @@ std::optional<BlindSpot> gap_in_quorums(const world::System& system, const DataU
   return std::nullopt;
 }
 
+std::optional<BlindSpot> relaxation_of(const world::System& system, const DataUse& read,
+                                       Consistency required) {
+  if (reads_the_past(read, required))
+    return spot_at(read, "reads " + wording::group(read.key) + " as it was earlier",
+                   "Remove that `as-of`.");
+  if (required == Consistency::eventual) return std::nullopt;
+  for (const OwnSetting& own : own_settings(system)) {
+    const bool is_on_the_way = own.callee != nullptr
+                                   ? own.callee == read.store && own.group == read.service
+                                   : own.group == read.store;
+    if (is_on_the_way && is_cured_by(own, *read.store->kind, core::Weakness::stale_reads))
+      return spot_at(read, "may read an old value from " + wording::group(read.store->name),
+                     "Remove " + wording::group(own.full_name()) + ".");
+  }
+  return std::nullopt;
+}
+
+// It sees each write that was confirmed before it, without the help of a session.
+bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& read) {
+  const world::Group& store = *read.store;
+  if (read.is_cached || read.is_volatile() || !read.action.via.empty()) return false;
+  if (guarantees(store, core::Property::linearizable))
+    return !relaxation_of(system, read, Consistency::linearizable);
+  if (!store.kind->has_local_store) return false;
+  if (store.copies() == 1) return true;
+  if (has_sessions(store))
+    return has_any_setting(*read.service, store, store.kind->descriptor.consistency.leader_reads) &&
+           old_leader_answers(system, store).empty();
+  return std::ranges::all_of(uses, [&](const DataUse& write) {
+    return !write.writes() || !write.meets(read) || quorums_overlap(system, write, read);
+  });
+}
+
 }  // namespace
 
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required) {
@@ -221,22 +254,28 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
 
 std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency required) {
   const DataUses uses = trace_data(system);
-  const std::vector<OwnSetting> settings = own_settings(system);
-  for (const DataUse& read : uses) {
-    if (!reads_changing_key(uses, read) || !guarantees(*read.store, core::Property::linearizable))
+  for (const DataUse& read : uses)
+    if (reads_changing_key(uses, read) && guarantees(*read.store, core::Property::linearizable))
+      if (auto spot = relaxation_of(system, read, required)) return spot;
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> copy_of_stale_read(const world::System& system, Consistency) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& copy : uses) {
+    if (copy.timing != DataUse::Timing::message || !copy.writes() || copy.is_volatile() ||
+        !copy.source || !mentions(copy.value, "{result}") || !is_served_later(uses, copy))
       continue;
-    if (reads_the_past(read, required))
-      return spot_at(read, "reads " + wording::group(read.key) + " as it was earlier",
-                     "Remove that `as-of`.");
-    if (required == Consistency::eventual) continue;
-    for (const OwnSetting& own : settings) {
-      const bool is_on_the_way = own.callee != nullptr
-                                     ? own.callee == read.store && own.group == read.service
-                                     : own.group == read.store;
-      if (is_on_the_way && is_cured_by(own, *read.store->kind, core::Weakness::stale_reads))
-        return spot_at(read, "may read an old value from " + wording::group(read.store->name),
-                       "Remove " + wording::group(own.full_name()) + ".");
-    }
+    const DataUse& read = uses[*copy.source];
+    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, read, copy); };
+    if (reads_changing_key(uses, read) && !is_fresh(system, uses, read) &&
+        std::ranges::none_of(uses, repairs))
+      return spot_at(
+          copy,
+          "may read an old " + wording::group(read.key) + " from " +
+              wording::group(read.action.via.empty() ? read.store->name : read.action.via) +
+              ", and then copies it to " + wording::group(copy.store->name) + " for good",
+          "Send the value in the message, or read it from a linearizable store.");
   }
   return std::nullopt;
 }

@@ -18,6 +18,10 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
 // A linearizable store may have a setting that trades that for speed. Its kind has a remedy that undoes it.
 std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency required);
 
+// A message says only that a key has changed, and its subscriber reads it again. No later message comes to
+// correct an old value.
+std::optional<BlindSpot> copy_of_stale_read(const world::System& system, Consistency required);
+
 // A search seldom leaves a copy behind for good, since a later write or a hint makes up for it.
 std::optional<BlindSpot> store_without_repair(const world::System& system, Consistency required);
 

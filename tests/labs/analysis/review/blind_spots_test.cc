@@ -95,6 +95,27 @@ TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
   EXPECT_TRUE(is_sound("queue", "count = 2, on.every-5s = 'db.get row; db.put view {result}'"));
 }
 
+TEST(ReadModel, MustNotCopyAnOldValue) {
+  const auto is_sound = [](const std::string& store, const std::string& read) {
+    const Design design =
+        small_design("",
+                     api("on.view = 'view.get', on.edit = 'db.put; q.publish m'") +
+                         "{ name = 'db', count = 3, " + store +
+                         " }, { name = 'view', kind = 'raft' }, "
+                         "{ name = 'q', kind = 'broker' }, { name = 'hot', kind = 'cache' }, "
+                         "{ name = 'indexer', kind = 'service', on.'q.m' = '" +
+                         read + "; view.put {key} {result}' }",
+                     {});
+    return !copy_of_stale_read(design.system, Consistency::eventual);
+  };
+  EXPECT_TRUE(is_sound("kind = 'raft'", "db.get"));
+  EXPECT_FALSE(is_sound("kind = 'raft'", "db.get via hot"));
+  EXPECT_FALSE(is_sound("kind = 'spanner', settings.staleness = '5s'", "db.get"));
+  EXPECT_FALSE(is_sound("kind = 'multi-leader'", "db.get"));
+  EXPECT_FALSE(is_sound("kind = 'dynamo'", "db.get"));
+  EXPECT_TRUE(is_sound("kind = 'dynamo', settings.quorum = 'strict'", "db.get"));
+}
+
 TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
   const auto is_sound = [](const std::string& users, const std::string& steps) {
     const Design design = small_design(
