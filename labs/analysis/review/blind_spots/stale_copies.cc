@@ -108,8 +108,8 @@ bool has_sessions(const world::Group& store) {
   return !store.kind->descriptor.consistency.own_writes.empty();
 }
 
-std::optional<BlindSpot> gap_in_session(const world::System& system, const DataUse& read,
-                                        Consistency required) {
+std::optional<BlindSpot> gap_in_session(const world::System& system, const DataUses& uses,
+                                        const DataUse& read, Consistency required) {
   const core::ConsistencyModes& modes = read.store->kind->descriptor.consistency;
   const std::string_view sessions = required == Consistency::causal ? modes.causal
                                     : required == Consistency::monotonic_reads
@@ -124,11 +124,19 @@ std::optional<BlindSpot> gap_in_session(const world::System& system, const DataU
     return BlindSpot{read.store->name,
                      wording::group(read.store->name) + " may show a write before its cause",
                      "Change " + wording::group(std::string(modes.without_causes)) + "."};
-  if (read.timing != DataUse::Timing::awaited ||
-      has_any_setting(*read.service, *read.store, sessions))
-    return std::nullopt;
+  if (read.timing != DataUse::Timing::awaited) return std::nullopt;
   const std::string advice =
       "Give that connection " + wording::group(core::split_words(sessions).front()) + ".";
+  if (has_any_setting(*read.service, *read.store, sessions)) {
+    for (const DataUse& write : uses)
+      if (required != Consistency::monotonic_reads && write.timing == DataUse::Timing::awaited &&
+          write.writes() && write.meets(read) &&
+          !has_any_setting(*write.service, *write.store, sessions))
+        return spot_at(
+            write, "writes to " + wording::group(write.store->name) + " outside its user's session",
+            advice);
+    return std::nullopt;
+  }
   if (!has_any_setting(*read.service, *read.store, modes.leader_reads))
     return spot_at(
         read, "may read from a node of " + wording::group(read.store->name) + " that lags", advice);
@@ -245,7 +253,7 @@ std::optional<BlindSpot> store_without_sessions(const world::System& system, Con
     if (!reads_changing_key(uses, read) || !read.store->kind->has_local_store ||
         read.store->copies() == 1 || guarantees(*read.store, core::Property::linearizable))
       continue;
-    if (auto lag = has_sessions(*read.store) ? gap_in_session(system, read, required)
+    if (auto lag = has_sessions(*read.store) ? gap_in_session(system, uses, read, required)
                                              : gap_in_quorums(system, uses, read, required))
       return lag;
   }
