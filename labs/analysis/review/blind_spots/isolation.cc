@@ -79,13 +79,35 @@ std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& fir
   return std::nullopt;
 }
 
+// A lock does not join the two steps, since its holder may pause. Nor does a fence, which stops the old
+// holder only once the new one has written.
+std::optional<BlindSpot> same_key_twice(const DataUses& uses, const DataUse& first) {
+  for (const DataUse& second : uses) {
+    if (!first.precedes(second) || last_message(second) != last_message(first) ||
+        !second.meets(first) || second.has_new_keys() || !(first.writes() || second.writes()) ||
+        std::ranges::count(second.guards, second.key) > 0)
+      continue;
+    const bool is_passed_on = second.source && &uses[*second.source] == &first &&
+                              (second.is_conditional || mentions(second.value, "{result}"));
+    if (first.reads() && !first.is_answer && !first.expected && !first.required && !is_passed_on)
+      continue;
+    return spot_at(first,
+                   "uses " + wording::group(first.key) +
+                       " in two steps, and another request can come between them",
+                   "Use one transaction for both.");
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consistency required) {
-  if (required != Consistency::serializable) return std::nullopt;
+  if (required < Consistency::linearizable) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
     if (std::ranges::none_of(use.path, &Hop::is_of_handler) || !conflicts(uses, use)) continue;
+    if (auto spot = same_key_twice(uses, use)) return spot;
+    if (required != Consistency::serializable) continue;
     if (auto spot = use.reads() ? weak_transaction(uses, use) : std::nullopt) return spot;
     if (auto spot = separate_steps(uses, use)) return spot;
   }
