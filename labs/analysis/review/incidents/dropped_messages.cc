@@ -58,6 +58,14 @@ bool await_late_effects(Experiment& experiment, const Fault& fault, core::Time r
   return true;
 }
 
+// The line of an authority or a monitor leads to the group that needs it.
+void add_supporting_groups(const world::System& system, GroupNames& needed) {
+  for (const world::Group& group : system.groups)
+    if (!is_users(group) && !group.kind->calls_interfaces() && !group.contract.offer.is_topic() &&
+        std::ranges::find_first_of(group.to, needed) != group.to.end())
+      needed.insert(group.name);
+}
+
 // A broker fills fastest at the peak, as far as that is affordable.
 double rate_for_outages(const Requirements& required) {
   return std::max(required.load, std::min(required.peak, kCostlyPeak));
@@ -202,19 +210,21 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
     subscribers.insert(messages.subscriber);
     needed.merge(downstream);
   }
+  add_supporting_groups(design.system, needed);
   std::vector<Fault> faults = faults_of(warm.world(), FaultType::node_dies, calm);
   std::ranges::copy_if(faults_of(warm.world(), FaultType::cut_off), std::back_inserter(faults),
                        [](const Fault& fault) { return fault.victims.size() > 1; });
   std::erase_if(faults, [&](const Fault& fault) { return !needed.contains(fault.target); });
   // A zone stays away far longer than a cut does.
-  const auto takes_needed_group = [&](const Fault& zone) {
+  const auto takes_needed_node = [&](const Fault& zone) {
     return design.assumptions.zone_failures > 0 && zone.victims != servers_of(warm.system()) &&
            std::ranges::any_of(needed, [&](const std::string& group) {
-             return std::ranges::includes(zone.victims, nodes_of(warm.system(), group));
+             const Nodes nodes = nodes_of(warm.system(), group);
+             return std::ranges::find_first_of(nodes, zone.victims) != nodes.end();
            });
   };
   std::ranges::copy_if(faults_of(warm.world(), FaultType::zone_lost), std::back_inserter(faults),
-                       takes_needed_group);
+                       takes_needed_node);
   if (rate_for_outages(design.requirements) > design.requirements.load)
     for (Fault& fault : faults) fault.title += " at the peak";
   const bool has_queue =

@@ -9,6 +9,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"zone-takes-the-majority", "rules", "has given up on"},
+    {"authority-of-the-subscriber", "rules", "has given up on"},
     {"swap-under-a-lock", "", "in two steps"},
     {"writer-has-no-session", "", "outside its user's session"},
     {"indexer-reads-a-replica", "", "and then copies it"},
