@@ -4,6 +4,7 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -24,7 +25,38 @@ std::optional<BlindSpot> nested_conditions(const world::System& system) {
   return std::nullopt;
 }
 
+// As patterns.
+std::set<std::string> unusual_keys_of(const world::Group& users) {
+  std::set<std::string> keys;
+  for (const std::string_view setting : controls_of(users).named_keys)
+    for (const std::string& key : core::split_words(setting_of(users, setting)))
+      if (!mentions(key, "..") && !can_be_same_key(key, "{key}")) keys.insert(key);
+  for (const core::Location& place : users.place)
+    if (has_regional_keys(users)) keys.insert(std::string(name_of(place.region)) + "/{key}");
+  return keys;
+}
+
 }  // namespace
+
+std::optional<BlindSpot> unusual_key(const world::System& system,
+                                     const std::vector<world::Rule>& rules) {
+  const DataUses uses = trace_data(system);
+  std::set<std::string> patterns;
+  for (const DataUse& use : uses) patterns.insert(use.searches() ? use.key + "{item}" : use.key);
+  for (const world::Rule& rule : rules)
+    if (!rule.prefix.empty()) patterns.insert(rule.prefix + "{item}");
+  for (const DataUse& use : uses)
+    for (const std::string& key : unusual_keys_of(*use.origin))
+      for (const std::string& other : patterns)
+        if (const std::string real = strings::replace_all(use.key, "{key}", key);
+            !can_be_same_key(use.key, other) &&
+            (can_be_same_key(real, other) || can_be_same_key(strings::to_lower(real), other)))
+          return spot_at(use,
+                         "uses " + wording::group(real) +
+                             ", and the review cannot follow the steps or rules that name it",
+                         "Name it only as `{key}`, and end a rule's prefix before it.");
+  return std::nullopt;
+}
 
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts) {
   if (const auto spot = nested_conditions(system)) return spot;

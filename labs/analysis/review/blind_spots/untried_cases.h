@@ -10,6 +10,11 @@ std::optional<BlindSpot> untried_timeout(const world::System& system);
 // A call whose condition has always or never held, in the runs with these counts.
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
 
+// Patterns are compared as if the users asked for k0, k1 and so on. Their keys may also begin with a region,
+// or be spelled out, and then a step or a rule can name one unnoticed.
+std::optional<BlindSpot> unusual_key(const world::System& system,
+                                     const std::vector<world::Rule>& rules);
+
 // Every proof and every doubt rests on the graph of calls. A run that leaves it shows that they are incomplete.
 std::optional<BlindSpot> untraced_handler(const world::System& system, const ActionCounts& counts);
 

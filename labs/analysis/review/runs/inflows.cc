@@ -274,11 +274,6 @@ double skew_of(const DataUse& use, double key_share) {
                                     : 1;
 }
 
-bool has_regional_keys(const world::Group& users) {
-  bool is_on = false;
-  return core::parse(setting_of(users, controls_of(users).regional_keys), is_on) && is_on;
-}
-
 double key_count_of(const world::Group& users) {
   std::set<core::Region> regions;
   for (std::size_t i = 0; has_regional_keys(users) && i < std::min(users.count, users.place.size());

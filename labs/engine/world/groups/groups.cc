@@ -22,6 +22,11 @@ bool is_weight(const Group& users, std::string_view setting) {
   return !controls_of(users).weights.empty() && setting.starts_with(controls_of(users).weights);
 }
 
+bool has_regional_keys(const Group& users) {
+  bool is_on = false;
+  return core::parse(setting_of(users, controls_of(users).regional_keys), is_on) && is_on;
+}
+
 bool is_cache(const Group& group) { return !is_users(group) && group.contract.has_cache; }
 
 bool holds_data(const Group& group) {

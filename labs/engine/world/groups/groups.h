@@ -21,6 +21,7 @@ inline const core::WorkloadControls& controls_of(const Group& users) {
 }
 // Whether that setting of the users gives an endpoint its share.
 bool is_weight(const Group& users, std::string_view setting);
+bool has_regional_keys(const Group& users);  // Such as eu-west-1/k7.
 bool is_cache(const Group& group);
 // Whether it is a store or a cache, and does not just pass their requests on.
 bool holds_data(const Group& group);

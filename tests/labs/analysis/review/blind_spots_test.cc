@@ -133,6 +133,22 @@ TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
   EXPECT_TRUE(is_sound(retries, "db.txn expect done:{id} \"\" put done:{id} 1 put {key} {value}"));
 }
 
+TEST(Keys, OfAnUnusualFormMustNotBeSpelledOut) {
+  const auto is_followed = [](const std::string& users, const std::string& rule,
+                              const std::string& read) {
+    const Design design =
+        small_design(users,
+                     api("on.buy = 'db.add sold:{key}', on.view = 'db.get " + read + "'") +
+                         "{ name = 'db', kind = 'raft' }",
+                     {{"rules", rule}});
+    return !unusual_key(design.system, design.requirements.rules);
+  };
+  EXPECT_TRUE(is_followed("keys.hot = 'k07'", "at most 1 sold:k07", "sold:k07"));
+  EXPECT_TRUE(is_followed("keys.hot = 'vip'", "at most 1 sold:*", "sold:{key}"));
+  EXPECT_FALSE(is_followed("keys.hot = 'vip'", "at most 1 sold:vip", "sold:{key}"));
+  EXPECT_FALSE(is_followed("keys.trace = 'k00 vip'", "at most 1 sold:*", "sold:vip"));
+}
+
 TEST(CallGraph, MustLeadToEachHandlerThatRuns) {
   const Design design = small_design(
       "", api("on.view = 'work 1ms'") + "{ name = 'old', kind = 'service', on.view = 'work 1ms' }",
