@@ -58,12 +58,22 @@ const AtomicStep* update_before(const AtomicSteps& steps, const AtomicStep& mess
   return nullptr;
 }
 
+// Deleting an absent key succeeds, and publishes nothing.
+bool follows_a_delete(const AtomicSteps& steps, const AtomicStep& message) {
+  const AtomicStep* const update =
+      message.use.action.via == handlers::kOutbox ? update_before(steps, message) : nullptr;
+  return update != nullptr && std::ranges::all_of(update->changes, [](const Change& change) {
+           return !change.writes() || change.replacement == "";
+         });
+}
+
 // The step after which this one is bound to happen. A message comes again until its handler gets through, but
 // nothing resumes a request. Null if there is no such step.
 const AtomicStep* direct_cause(const AtomicSteps& steps, const AtomicStep& step) {
   const std::size_t hops = hops_to_delivery(step);
   if (hops == 0 || is_optional_after(step, hops - 1)) return nullptr;
-  if (step.use.action.via == handlers::kOutbox) return update_before(steps, step);
+  if (step.use.action.via == handlers::kOutbox)
+    return follows_a_delete(steps, step) ? nullptr : update_before(steps, step);
   if (check_before(steps, step, hops) != nullptr) return nullptr;
   const std::size_t wanted = std::min(hops, step.use.path.size() - 1);
   for (const AtomicStep& cause : steps)
@@ -84,6 +94,9 @@ BlindSpot explain_omission(const AtomicSteps& steps, const AtomicStep& step) {
         step.use,
         "reports success even if its call to " + wording::group(step.use.action.group) + " fails",
         "Remove its `or`.");
+  if (follows_a_delete(steps, step))
+    return spot_at(step.use, "publishes nothing if the key that it deletes is already gone",
+                   "Publish that message with a put.");
   if (const AtomicStep* const check = hops > 0 ? check_before(steps, step, hops) : nullptr)
     return spot_at(check->use,
                    "skips the rest of a message whenever " +
