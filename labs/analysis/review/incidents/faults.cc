@@ -246,7 +246,8 @@ bool cannot_do_without(world::Group caller, const world::Group& callee) {
   bool is_needed =
       is_cache(caller) || (!caller.kind->calls_interfaces() && !callee.kind->calls_interfaces());
   change_actions(caller, [&](const handlers::Action& action) {
-    is_needed |= action.group == callee.name && !action.fallback;
+    is_needed |= (action.group == callee.name && !action.fallback) ||
+                 (action.undo && action.undo->group == callee.name);
   });
   return is_needed;
 }
@@ -257,12 +258,14 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
     return std::ranges::includes(victims, nodes_of(system, group.name));
   };
   // The keys of one shard in many are asked for too seldom to be missed at once. Nobody calls a
-  // relay, and its messages may be few among those of their topic.
+  // relay, and its messages may be few among those of their topic. A subscriber may get none at all
+  // until something is undone.
   for (const world::Group& group : system.groups) {
     const Nodes nodes = nodes_of(system, group.name);
-    if (group.kind->descriptor.reads_change_feed && !group.kind->descriptor.archives_store &&
-        is_gone(group))
-      return group.name;
+    const bool takes_messages =
+        (group.kind->descriptor.reads_change_feed && !group.kind->descriptor.archives_store) ||
+        std::ranges::any_of(group.connections, &core::Connection::subscribes);
+    if (takes_messages && is_gone(group)) return group.name;
     const auto needs_it = [&](const world::Group& caller) {
       return cannot_do_without(caller, group);
     };
