@@ -143,6 +143,33 @@ Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
   return {};
 }
 
+Doubt gap_in_undos(Experiment experiment, const Design& design) {
+  constexpr double kRequests = 500;
+  std::set<std::pair<std::string, std::string>> undos;  // Callers and callees.
+  for (world::Group group : design.system.groups)
+    change_actions(group, [&](const handlers::Action& action) {
+      if (action.undo) undos.emplace(group.name, action.undo->group);
+    });
+  const std::vector<std::string> raised =
+      undos.empty() ? std::vector<std::string>() : raise_small_chances(experiment, 0.2);
+  if (raised.empty()) return {};
+  experiment.set_pace({.floor = 10, .ceiling = 50});
+  experiment.run_for(from_seconds(kRequests / experiment.rarest_rate()));
+  experiment.give("load off");
+  experiment.run_for(2min);
+  const core::Time quiet = experiment.now();
+  experiment.run_for(1min);
+  for (const outcome::Connection& calls :
+       experiment.account().between(quiet, experiment.now()).connections)
+    if (undos.contains({calls.caller, calls.callee}) && calls.calls > 0 &&
+        calls.failed == calls.calls)
+      return {"But with " + strings::join_list(raised) + ", some undos at " +
+                  wording::group(calls.callee) + " never succeed, and they pile up in " +
+                  wording::group(calls.caller) + ". Send them through a queue that can give up.",
+              experiment.evidence("Undos that keep failing", quiet)};
+  return {};
+}
+
 Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
   constexpr double kMessages = 3000;
   constexpr int kMessagesOfEachSource = 100;

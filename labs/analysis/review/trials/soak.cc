@@ -574,6 +574,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     if (soak.doubt.empty() && factor == 1)
       soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(*load.settled, design, load.lags);
+    if (soak.doubt.empty() && factor == 1) soak.doubt = gap_in_undos(*load.settled, design);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_requests(design, load, soak.load.usage.length);
     return soak;
   });
