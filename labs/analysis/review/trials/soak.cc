@@ -3,6 +3,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/growth.h"
@@ -469,18 +470,29 @@ void leave_room_for_preload(const Design& design, world::System& system) {
   }
 }
 
-// A short peak may be over before an autoscaler has reacted, and the rest of the soak would hide that.
-void add_short_peak(Experiment experiment, const Design& design, LoadResult& soak) {
+// A peak may be over before an autoscaler has reacted, and the rest of the soak would hide that. When it
+// reacts is partly luck, so such a peak is tried at several moments.
+void add_short_peak(Experiment calm, const Design& design, double factor, LoadResult& soak) {
+  constexpr int kMoments = 4;
   const core::Duration length = from_seconds(std::max(1.0, design.requirements.shortest_peak));
-  if (!soak.point.holds || length > std::min<core::Duration>(soak.usage.length, 30min)) return;
-  // A job may be due just then, and meet the nodes that were enough for the usual load.
-  for (const Period& timer : timers_of(experiment.system()))
-    if (timer.length - (experiment.now() - core::kStart) % timer.length > length)
-      experiment.start_job(timer);
-  LoadResult peak = measure_window(experiment, design, length);
-  peak.occasion += ", in a peak of " + wording::time(length);
-  peak.point.holds = !peak.failures.are_too_many() || !peak.failures.is_certain;
-  add_stretch(soak, std::move(peak), design);
+  Experiment probe = calm;
+  probe.set_pace({.factor = factor});
+  probe.run_for(std::min<core::Duration>({length, 2min, affordable_time(probe)}));
+  const bool scales = has_adapted(probe, calm);
+  if (length > soak.usage.length || (!scales && length > 30min)) return;
+  for (int moment = 0; moment < (scales ? kMoments : 1) && soak.point.holds; ++moment) {
+    if (moment > 0) calm.run_for(1300ms);
+    Experiment experiment = calm;
+    experiment.set_pace({.factor = factor});
+    // A job may be due just then, and meet the nodes that were enough for the usual load.
+    for (const Period& timer : timers_of(experiment.system()))
+      if (timer.length - (experiment.now() - core::kStart) % timer.length > length)
+        experiment.start_job(timer);
+    LoadResult peak = measure_window(experiment, design, length);
+    peak.occasion += ", in a peak of " + wording::time(length);
+    peak.point.holds = !peak.failures.are_too_many() || !peak.failures.is_certain;
+    add_stretch(soak, std::move(peak), design);
+  }
 }
 
 // Every other run waits for the first elections, and warms its caches by a ramp. A person who presses Run gets neither.
@@ -569,7 +581,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     experiment.set_pace({.factor = factor});
     Soak soak = soak_for(experiment, design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);
-    if (factor > 1) add_short_peak(experiment, design, soak.load);
+    if (factor > 1) add_short_peak(warm, design, factor, soak.load);
     if (!soak.load.point.holds) return soak;
     if (soak.doubt.empty() && factor == 1)
       soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);
