@@ -47,6 +47,20 @@ void refuse_count(const Phrase& phrase) {
     phrase.refuse("say how long the peak lasts, as in \"for 8 hours a day\"");
 }
 
+// `weekdays except at lunch` and `after dinner` are not as long as the meal that they name.
+void refuse_relation(const Phrase& phrase) {
+  Phrase ahead = phrase;
+  bool is_unclear = ahead.take("except|excluding|outside|not|but|other than|apart from|without");
+  if (!is_unclear && ahead.take("after|before|between|since|till")) {
+    ahead.take("the");
+    is_unclear =
+        std::ranges::any_of(
+            kDaysAndHours, [&](const auto& entry) { return ahead.has_next(std::get<0>(entry)); }) ||
+        take_weekday(ahead);
+  }
+  if (is_unclear) phrase.refuse("say how long the peak lasts, as in \"for 8 hours a day\"");
+}
+
 // Adds up the words of an occasion. Days and hours narrow each other, as in `Friday evenings`. An `and`
 // goes on with a list of weekdays or of hours, and otherwise begins another occasion: `evenings and weekends`.
 class WeeklyHours {
@@ -92,10 +106,11 @@ Occasion parse_occasion(Phrase& phrase) {
   WeeklyHours week;
   do {
     refuse_count(phrase);
+    refuse_relation(phrase);
     while (const int named = take_weekdays(phrase)) week.add(Word::weekday, named, 0);
     // In `weekday and weekend evenings`, both words describe the evenings.
     if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
-    if (phrase.has_next("and|plus|&")) week.add_and();
+    if (phrase.has_next("and|plus|&|or")) week.add_and();
     for (const auto& [words, times] : kTimesAnHour)
       if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, days, hours] : kDaysAndHours)
