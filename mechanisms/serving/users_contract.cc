@@ -84,7 +84,8 @@ core::Contract UsersSettings::contract(const core::GroupContext& group) const {
       result.references.push_back({.group = connection.group, .topic = std::string(kDefaultTopic)});
   allow_one_identity_provider(result, group);
   result.has_cache = own.on;
-  result.read_share = mix.read_share();
+  // Any transaction may write, and they take the place of the mix.
+  result.read_share = txn.total_share() > 0 ? 0 : mix.read_share();
   result.write_shares = write_shares_of(mix);
   if (own.on)
     revoke_guarantee(result.offer, core::Property::linearizable,
