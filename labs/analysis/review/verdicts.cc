@@ -326,9 +326,10 @@ Judgment judge_consistency(Examination& examination) {
   const std::size_t runs = design.assumptions.search_runs * (needs_long_search(design) ? 2 : 1);
   Finding search =
       search_consistency(examination.runner(), design, runs, examination.is_thorough());
-  if (const auto loss = loss_before_read(design.system, *design.requirements.consistency);
-      loss && search.is_broken)
-    search.sentence += " Note that " + loss->clause + ". " + loss->advice;
+  for (const auto find : {loss_before_read, late_attempt})
+    if (const auto spot = find(design.system, *design.requirements.consistency);
+        spot && search.is_broken)
+      search.sentence += " Note that " + spot->clause + ". " + spot->advice;
   if (search.is_broken)
     return missed_for({diagnose_staleness(design.system, search)},
                       design.requirements.consistency == Consistency::serializable

@@ -23,12 +23,16 @@ bool is_retried_by_sidecar(const world::System& system, const Hop& hop) {
          !tries_once(*sidecar, *hop.callee);
 }
 
-// The callers of some stores retry without being told to, and the store may have forgotten the
-// first attempt by then.
+// The callers of some stores retry without being told to, and the store knows an attempt by its number.
+bool expects_retries(const world::Group& callee) {
+  return callee.kind->has_local_store &&
+         mentions(callee.contract.offer.connection_defaults, kAttemptsSetting);
+}
+
+// Such a store may have forgotten the first attempt by then.
 bool is_retried_unnoticed(const Hop& hop) {
   return hop.caller != nullptr && hop.callee != nullptr &&
-         !hop.callee->kind->descriptor.data.write_ids.empty() &&
-         mentions(hop.callee->contract.offer.connection_defaults, kAttemptsSetting) &&
+         !hop.callee->kind->descriptor.data.write_ids.empty() && expects_retries(*hop.callee) &&
          !tries_once(*hop.caller, *hop.callee);
 }
 
@@ -58,7 +62,8 @@ std::vector<std::size_t> repeats_of(const world::System& system, const std::vect
 const Hop* first_retry(const world::System& system, const std::vector<Hop>& path) {
   const std::vector<OwnSetting> settings = own_settings(system);
   for (const Hop& hop : path)
-    if (hop.callee != nullptr && (is_retried(hop, settings) || is_retried_by_sidecar(system, hop)))
+    if (hop.callee != nullptr && !expects_retries(*hop.callee) &&
+        (is_retried(hop, settings) || is_retried_by_sidecar(system, hop)))
       return &hop;
   return nullptr;
 }

@@ -20,7 +20,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"swap-under-a-lock", "", "in two steps"},
     {"writer-has-no-session", "", "outside its user's session"},
     {"indexer-reads-a-replica", "", "and then copies it"},
-    {"six-nodes-and-a-short-timeout", "", "may be retried"},
+    {"six-nodes-and-a-short-timeout", "consistency", "may be retried"},
     {"lost-flag-closes-the-sale", "", "are declined than without"},
     {"cold-start-leaves-spare-nodes", "survive", "`api`"},
     {"subscriber-transfers-in-two-steps", "", "in separate steps"},
