@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
 namespace {
@@ -92,6 +93,16 @@ std::optional<BlindSpot> untried_timeout(const world::System& system) {
                              own.group->shard_size() > 1 &&
                              own.declared->late_effect == core::LateEffect::none &&
                              own.name != own.group->kind->descriptor.data.history;
+    // Such as the time that a new version needs to start.
+    const bool may_delay_release = number_of(*own.group, versions::kWantedSetting) > 1 &&
+                                   own.callee == nullptr &&
+                                   own.declared->late_effect == core::LateEffect::none &&
+                                   own.name != own.group->kind->descriptor.workers.cooldown;
+    if (may_delay_release && own.time() > kLongestPatience)
+      return BlindSpot{own.group->name,
+                       "those runs may end before the release does, because of " +
+                           wording::group(own.full_name()),
+                       "Try it with at most " + wording::time(kLongestPatience) + "."};
     if ((own.is_of_protocol() || is_of_store) && own.time() > kLongestPatience)
       return BlindSpot{own.group->name, "no fault has outlasted " + wording::group(own.full_name()),
                        "Try it with at most " + wording::time(kLongestPatience) + "."};

@@ -45,6 +45,30 @@ std::optional<BlindSpot> gap_in_stores(const AtomicSteps& steps) {
   return std::nullopt;
 }
 
+// Each version is proved by itself. But a message or a retry may begin in one and end in the other, and so
+// may a request that passes through two services which are both being released.
+std::optional<BlindSpot> gap_between_versions(const std::vector<const world::System*>& versions) {
+  std::map<std::tuple<std::string, std::string, std::string>, std::set<const world::System*>>
+      owners;
+  const auto name_of = [](const AtomicStep& step) {
+    return std::tuple(step.use.step.group, step.use.step.handler, format_action(step.use.action));
+  };
+  for (const world::System* const system : versions)
+    for (const AtomicStep& step : atomic_steps({system})) owners[name_of(step)].insert(system);
+  std::set<std::string> changed;
+  for (const AtomicStep& step : atomic_steps(versions)) {
+    if (step.changes.empty() || owners[name_of(step)].size() == versions.size()) continue;
+    changed.insert(step.use.step.group);
+    if (changed.size() > 1 || !step.repeats.empty())
+      return spot_at(
+          step.use,
+          "has " + wording::group(format_action(step.use.action)) +
+              " in only one version, which may finish what the other has begun",
+          "Keep that step as it is, and give the new one a topic or an endpoint of its own.");
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& versions,
@@ -63,6 +87,7 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
   };
   if (auto gap = gap_in_stores(steps); gap || std::ranges::none_of(steps, is_up_to_handler))
     return gap;
+  if (auto gap = gap_between_versions(versions)) return gap;
   if (const auto step = std::ranges::find_if(steps, can_be_overtaken); step != steps.end())
     return explain_overtaking(step->use);
   for (const AtomicStep& step : steps)

@@ -66,6 +66,22 @@ TEST(RuleProof, AStoreThatForgetsWritesMayCountItsOwnRetry) {
   EXPECT_EQ(outcome("shard", ", settings = { to.db.retry.attempts = 1 }"), "proved");
 }
 
+TEST(RuleProof, AMessageMayComeAgainToAnotherVersion) {
+  const auto outcome = [](const std::string& pay, const std::string& worker) {
+    const std::string rule = "each pay adds 1 to charged";
+    const Design old = design_with(rule, "on.pay = 'db.put order:{id}; q.publish m via outbox'",
+                                   kOnce + "add charged 1", ""),
+                 next = design_with(rule, "on.pay = '" + pay + "; q.publish m via outbox'", worker,
+                                    "");
+    const auto gap = gap_in_proof({&old.system, &next.system}, old.requirements.rules.at(0));
+    return gap ? gap->clause : "proved";
+  };
+  EXPECT_EQ(outcome("db.put sale:{id}", "work 1ms; " + kOnce + "add charged 1"), "proved");
+  EXPECT_TRUE(program::has(
+      outcome("db.put order:{id}", "db.txn expect seen:{id} \"\" put seen:{id} 1 add charged 1"),
+      "in only one version"));
+}
+
 TEST(RuleProof, AChangeThatComesAgainHasANewId) {
   const Design design =
       small_design("",
