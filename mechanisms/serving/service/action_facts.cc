@@ -62,6 +62,11 @@ void report_end(core::Step& step, const HandlerRun& run) {
     step.report_action({.type = FactType::stopped,
                         .action = run.current_step().back().number,
                         .handler = handler_of(run)});
+  // The end of a handler counts as an action after its last one.
+  if (run.has_finished())
+    step.report_action({.type = FactType::reached,
+                        .action = run.current_step().back().number + 1u,
+                        .handler = handler_of(run)});
 }
 
 void report_call(core::Step& step, const HandlerRun& run, std::size_t task, const Request& call) {

@@ -41,6 +41,7 @@ class HandlerRun {
 
   bool is_waiting() const { return waiting_ > 0; }
   bool has_next_step() const { return !stopped_ && next_step_ < plan_->steps.size(); }
+  bool has_finished() const { return !stopped_ && next_step_ > 0 && !has_next_step(); }
   bool was_stopped_in_step() const { return stopped_ && next_step_ > 0; }
   // Whether the current step or a later one has work to do.
   bool needs_worker() const { return next_step_ <= plan_->working_steps; }

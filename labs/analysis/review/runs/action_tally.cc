@@ -47,6 +47,14 @@ double ActionCounts::reach_of(const ActionId& id) const {
   return runs > 0 ? std::max(0.0, 1 - stopped / runs) : 1;
 }
 
+bool ActionCounts::is_never_passed(const ActionId& id) const {
+  for (auto later = counts_.upper_bound(id); later != counts_.end(); ++later)
+    if (const auto& [other, count] = *later;
+        other.group == id.group && other.handler == id.handler && count.reached + count.stopped > 0)
+      return false;
+  return of({id.group, id.handler, 1}).reached > 0;
+}
+
 void ActionCounts::add(const ActionCounts& more) {
   for (const auto& [id, count] : more.counts_) add(id, count);
 }

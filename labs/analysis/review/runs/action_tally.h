@@ -30,6 +30,7 @@ class ActionCounts {
   }
   // The share of its handler's runs that have not stopped before it. 1 if there were none.
   double reach_of(const ActionId& id) const;
+  bool is_never_passed(const ActionId& id) const;  // Its handler has run, and never got beyond it.
   std::vector<ActionId> reached() const;
   void add(const ActionId& id, const ActionCount& more, double sign = 1);
   void add(const ActionCounts& more);

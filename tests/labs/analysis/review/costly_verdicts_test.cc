@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"refund-behind-a-threshold", "", "never get through"},
     {"slow-release-moves-a-key", "", "before the release does"},
     {"transfers-are-all-writes", "", ""},
     {"soak-dilutes-the-step", "latency", "in a peak of"},
