@@ -227,8 +227,12 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
         !is_cache(*cache))
       continue;
+    const auto bypasses_it = [&](const DataUse& write) {
+      return write.writes() && write.meets(read) && write.service != cache;
+    };
     // All writes pass this one node. It may still fill itself from a copy that lags, since it ends any session.
     if (cache == read.service && cache->count == 1 && read.store != nullptr &&
+        std::ranges::none_of(uses, bypasses_it) &&
         (guarantees(*read.store, core::Property::linearizable) ||
          (read.store->kind->has_local_store && read.store->copies() == 1)))
       continue;

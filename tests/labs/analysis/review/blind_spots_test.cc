@@ -116,6 +116,20 @@ TEST(ReadModel, MustNotCopyAnOldValue) {
   EXPECT_TRUE(is_sound("kind = 'dynamo', settings.quorum = 'strict'", "db.get"));
 }
 
+TEST(SingleCache, IsFreshOnlyIfEveryWritePassesIt) {
+  const auto is_fresh = [](const std::string& bulk) {
+    const Design design =
+        small_design("",
+                     api("on.view = 'front.get', on.edit = 'front.put', on.bulk = '" + bulk + "'") +
+                         "{ name = 'front', kind = 'cache', count = 1, to = ['db'] }, { name = "
+                         "'db', kind = 'raft' }",
+                     {});
+    return !stale_cache(design.system, Consistency::read_your_writes);
+  };
+  EXPECT_TRUE(is_fresh("front.delete"));
+  EXPECT_FALSE(is_fresh("db.put"));
+}
+
 TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
   const auto is_sound = [](const std::string& users, const std::string& steps) {
     const Design design = small_design(
