@@ -133,6 +133,11 @@ class BoundProof {
     const AtomicStep &payment = steps_[step], &debtor = steps_[debt.step];
     const bool leads_there = payment.shared_hops(debtor) == payment.use.path.size();
     if (step == debt.step) return !payment.use.action.limit;
+    // A message of the outbox is committed with that change.
+    if (payment.use.action.limit && payment.precedes(debtor))
+      if (const Hop& next = debtor.use.path[payment.shared_hops(debtor)];
+          !next.is_awaited && next.step == payment.use.path.back().step + 1)
+        return false;
     return (leads_there || payment.always_precedes(debtor)) &&
            (payment.changes.empty() || payment.is_final());
   }
