@@ -242,6 +242,15 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
   for (const outcome::Subscription& messages : calm.subscriptions)
     if (subscribers.contains(messages.subscriber))
       if (auto doubt = doubt_about_room(warm, design, messages)) return doubt;
+  for (const std::string& writer : writers)
+    if (!needed.contains(writer))
+      return {
+          {.weakness =
+               {Weakness::Type::lost_writes, writer,
+                "No message has reached " + wording::group(writer) +
+                    " under load, so no outage of it was tried. Make those messages more frequent.",
+                warm.evidence("Messages under load", warm.now())},
+           .is_certain = false}};
   return std::nullopt;
 }
 
