@@ -335,8 +335,8 @@ bool is_one_of_a_stock(const std::string& key) {
 }
 
 // Takes out the checks at which a stock runs out: of an amount, or that a key is still free. Returns
-// whether the step had any.
-bool remove_stock_checks(handlers::Action& action) {
+// whether the step had any. `may_open`: an `expect` of any key counts.
+bool remove_stock_checks(handlers::Action& action, bool may_open) {
   using transactions::Op;
   if (action.operation == name_of(core::Function::create) &&
       is_one_of_a_stock(world::key_of(action))) {
@@ -350,7 +350,7 @@ bool remove_stock_checks(handlers::Action& action) {
     if (words[i] == core::name_of(Op::require)) {
       i += 1;
     } else if (words[i] == core::name_of(Op::expect) && i + 2 < words.size() &&
-               is_one_of_a_stock(words[i + 1])) {
+               (may_open || is_one_of_a_stock(words[i + 1]))) {
       // The read stays, since it takes the same lock and the same time.
       rest.insert(rest.end(), {std::string(name_of(core::Function::get)), words[i + 1]});
       i += 2;
@@ -370,6 +370,18 @@ bool is_given_back(const DataUses& uses, const ActionId& claim) {
          });
 }
 
+// Nearly every run stops there, but another step changes the key, as when a waiting list opens once all is sold.
+bool may_open_later(const DataUses& uses, const ActionCounts& measured, const ActionId& step) {
+  ActionId next = step;
+  ++next.position;
+  return measured.reach_of(next) < 0.1 && std::ranges::any_of(uses, [&](const DataUse& check) {
+           return check.step == step && check.expected && !check.has_new_keys() &&
+                  std::ranges::any_of(uses, [&](const DataUse& write) {
+                    return write.writes() && write.step != step && write.meets(check);
+                  });
+         });
+}
+
 // A stock may be gone before the first measurement, and "sold out" is a cheap answer.
 void add_endless_stock(const Design& design, const ActionCounts& measured,
                        std::vector<WorstCase>& cases) {
@@ -383,7 +395,7 @@ void add_endless_stock(const Design& design, const ActionCounts& measured,
                      const double runs = measured.of({group.name, handler, 1}).reached;
                      const std::string step = describe_action(where, action);
                      if (measured.of(where).stopped > 0.1 * runs && !is_given_back(uses, where) &&
-                         remove_stock_checks(action))
+                         remove_stock_checks(action, may_open_later(uses, measured, where)))
                        gap = "But many requests were declined at " + step +
                              ". While they all pass it, this is no longer met. Give it a larger "
                              "stock to see why.";
