@@ -76,18 +76,18 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   });
 }
 
-bool overwrites_from_message(const DataUse& write) {
-  return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
-         write.function == core::Function::put && !write.is_volatile() && !write.has_new_keys() &&
-         mentions(write.value, "{") && !write.is_guarded() && !write.action.fenced;
-}
-
 // A log holds up a partition until its message is done. Other brokers hand out the next one.
 bool arrives_in_order(const DataUse& use) {
   return std::ranges::none_of(use.path, [](const Hop& hop) {
     return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
            !hop.callee->kind->descriptor.keeps_order;
   });
+}
+
+bool overwrites_from_message(const DataUse& write) {
+  return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
+         write.function == core::Function::put && !write.is_volatile() && !write.has_new_keys() &&
+         mentions(write.value, "{") && !(write.is_marked && arrives_in_order(write));
 }
 
 bool reads_changing_key(const DataUses& uses, const DataUse& read) {
@@ -348,14 +348,17 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
 
 const Hop* retry_that_overtakes(const world::System& system, const DataUses& uses,
                                 const DataUse& write) {
-  if (write.timing != DataUse::Timing::awaited ||
-      !(core::is_overwrite(write.function) || write.function == core::Function::del) ||
-      write.is_volatile() || write.has_new_keys() || write.is_guarded() || write.action.fenced)
+  using core::Function;
+  if (write.timing != DataUse::Timing::awaited || write.is_volatile() || write.has_new_keys() ||
+      write.is_marked)
     return nullptr;
   const auto differs = [&](const DataUse& other) {
-    return other.writes() && other.meets(write) &&
-           (other.function != write.function || other.value != write.value ||
-            (write.function == core::Function::put && mentions(write.value, "{")));
+    if (!other.writes() || !other.meets(write)) return false;
+    if (write.function == Function::create) return other.function == Function::del;
+    if (write.function == Function::del) return other.function != Function::del;
+    return write.function == Function::put &&
+           (other.function != Function::put || other.value != write.value ||
+            mentions(write.value, "{"));
   };
   const auto reads_it = [&](const DataUse& read) { return read.reads() && read.meets(write); };
   return std::ranges::any_of(uses, differs) && std::ranges::any_of(uses, reads_it)

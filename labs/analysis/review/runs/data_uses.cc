@@ -97,6 +97,16 @@ std::vector<std::string> checked_keys(const handlers::Action& action) {
   return keys;
 }
 
+// Another key that the transaction of this write creates. Empty if there is none.
+std::string mark_key(const std::vector<KeyOperation>& transaction, const KeyOperation& write) {
+  for (const KeyOperation& check : transaction)
+    for (const KeyOperation& put : transaction)
+      if (check.expected == "" && check.key != write.key && put.function == Function::put &&
+          put.key == check.key)
+        return check.key;
+  return "";
+}
+
 class DataTracer {
  public:
   DataTracer(const world::System& system, const ActionCounts& measured,
@@ -239,8 +249,11 @@ class DataTracer {
          .is_optional = is_undo || action.each || action.is_conditional() || action.fallback,
          .is_manifold = is_undo || action.fans_out()});
     const Function received = flow.function == Function::send ? Function::put : flow.function;
-    for (const KeyOperation& operation : operations_of(action, callee, received)) {
+    const std::vector<KeyOperation> operations = operations_of(action, callee, received);
+    for (const KeyOperation& operation : operations) {
       Flow own = before;
+      const std::string mark = mark_key(operations, operation);
+      own.is_marked = !mark.empty() && !mentions(before.resolve(mark), kIdOfChange);
       own.rate *= frequency_of(action, own.step);
       own.is_conditional |= action.is_conditional();
       // A message comes again until its handler gets through.

@@ -95,6 +95,22 @@ TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
   EXPECT_TRUE(is_sound("queue", "count = 2, on.every-5s = 'db.get row; db.put view {result}'"));
 }
 
+TEST(ReadModel, AMarkStopsAPeerButKeepsNoOrder) {
+  const auto is_sound = [](const std::string& broker, const std::string& steps) {
+    const Design design = small_design(
+        "",
+        api("on.view = 'db.get view', on.edit = 'db.put row; q.publish m via outbox'") +
+            "{ name = 'db', kind = 'database' }, { name = 'q', kind = '" + broker + "' }, " +
+            "{ name = 'indexer', kind = 'service', count = 2, on.'q.m' = '" + steps + "' }",
+        {});
+    return !late_overwrite(design.system, Consistency::eventual);
+  };
+  const std::string marked = "db.txn expect done:{id} \"\" put done:{id} 1 put view {value}";
+  EXPECT_TRUE(is_sound("broker", marked));
+  EXPECT_FALSE(is_sound("queue", marked));
+  EXPECT_FALSE(is_sound("broker", "db.add quota limit 1000000; db.put view {value}"));
+}
+
 TEST(ReadModel, MustNotCopyAnOldValue) {
   const auto is_sound = [](const std::string& store, const std::string& read) {
     const Design design =
@@ -143,6 +159,9 @@ TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
   EXPECT_FALSE(is_sound(retries, "db.put"));
   EXPECT_TRUE(is_sound(retries, "db.put {key} seen"));
   EXPECT_FALSE(is_sound(retries, "db.put {key} seen', on.forget = 'db.delete"));
+  EXPECT_FALSE(is_sound(retries, "db.add quota limit 1000000; db.put"));
+  EXPECT_TRUE(is_sound(retries, "db.create"));
+  EXPECT_FALSE(is_sound(retries, "db.create', on.forget = 'db.delete"));
   EXPECT_TRUE(is_sound(retries, "db.put order:{id}"));
   EXPECT_TRUE(is_sound(retries, "db.txn expect done:{id} \"\" put done:{id} 1 put {key} {value}"));
 }
