@@ -163,7 +163,7 @@ bool follows_an_update(const DataUses& uses, const DataUse& write) {
 // Both are in one list. A lock does not make them atomic, since its holder may pause.
 bool writes_back(const DataUse& read, const DataUse& write) {
   return &read < &write && write.request == read.request && write.step != read.step &&
-         !write.action.fenced && !write.is_guarded() && mentions(write.value, "{result}") &&
+         !write.action.fenced && !write.is_key_guarded() && mentions(write.value, "{result}") &&
          std::none_of(&read + 1, &write, std::mem_fn(&DataUse::reads));
 }
 
@@ -540,8 +540,7 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
   const DataUses uses = trace_data(system);
   for (const DataUse& claim : uses) {
     const bool excludes_others =
-        claim.function == Function::create ||
-        (claim.writes() && std::ranges::count(claim.guards, claim.key) > 0);
+        claim.function == Function::create || (claim.writes() && claim.is_key_guarded());
     if (!excludes_others || claim.has_new_keys() || claim.store == nullptr) continue;
     const auto lasts_too_long = [&](const Period& ttl) {
       return ttl.group == claim.store->name && ttl.length > patience;

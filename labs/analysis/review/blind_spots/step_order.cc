@@ -30,7 +30,7 @@ bool is_early_mark(const world::System& system, const DataUses& uses, const Data
   };
   const auto depends_on_it = [&](const DataUse& later) {
     if (mark.timing == Timing::awaited) return is_skipped(later);
-    return mark.function == Function::create || std::ranges::count(mark.guards, mark.key) > 0 ||
+    return mark.function == Function::create || mark.is_key_guarded() ||
            (mark.has_new_keys() ? later.action.is_conditional() : is_skipped(later));
   };
   // A counter lets the second attempt through, unless it is that of one request.
@@ -111,7 +111,7 @@ bool is_undo(const DataUse& use) {
 // its own write or when it takes the key for empty.
 bool wipes_out_others(const DataUses& uses, const DataUse& write) {
   if ((write.function != Function::put && write.function != Function::del) || write.is_volatile() ||
-      write.has_new_keys() || write.is_guarded() || write.action.fenced)
+      write.has_new_keys() || write.is_key_guarded() || write.action.fenced)
     return false;
   const bool follows_own_read = std::any_of(uses.data(), &write, [&](const DataUse& read) {
     return read.request == write.request && read.reads() && read.meets(write);
@@ -119,8 +119,7 @@ bool wipes_out_others(const DataUses& uses, const DataUse& write) {
   const bool writes_default = write.function == Function::put && follows_own_read &&
                               write.action.is_conditional() && write.action.uses_result() &&
                               !mentions(write.value, "{");
-  return (writes_default || (is_undo(write) && !write.is_in_transaction())) &&
-         std::ranges::any_of(uses, [&](const DataUse& saved) {
+  return (writes_default || is_undo(write)) && std::ranges::any_of(uses, [&](const DataUse& saved) {
            return &saved != &write && saved.writes() && saved.meets(write) &&
                   is_users(*saved.origin) &&
                   (is_undo(write) || mentions(saved.value, "{value}") ||
@@ -131,7 +130,7 @@ bool wipes_out_others(const DataUses& uses, const DataUse& write) {
 // It writes back what it has read, but a fallback, a condition or a cache may have stood in for the store.
 bool builds_on_substitute(const DataUses& uses, const DataUse& write) {
   if (write.function != Function::put || write.is_volatile() || write.has_new_keys() ||
-      write.is_guarded() || !write.source || !mentions(write.value, "{result}"))
+      write.is_key_guarded() || !write.source || !mentions(write.value, "{result}"))
     return false;
   const DataUse& read = uses[*write.source];
   return read.meets(write) &&

@@ -75,6 +75,7 @@ struct DataUse {
   // Also if a timer has sent that message.
   bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }
   bool is_guarded() const { return !guards.empty(); }
+  bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }
   bool stores_count() const;  // It overwrites a key with what an unchecked counter has returned.
   bool has_new_keys() const;  // Time and again, without end.
   // All requests for that key go to the same cell of its store.

@@ -132,6 +132,20 @@ TEST(ReadModel, MustNotCopyAnOldValue) {
   EXPECT_TRUE(is_sound("kind = 'dynamo', settings.quorum = 'strict'", "db.get"));
 }
 
+bool loses_between_steps(const std::string& handlers) {
+  return !losses_between_steps(
+              small_design("", api(handlers) + "{ name = 'db', kind = 'database' }", {}).system)
+              .empty();
+}
+
+TEST(Undo, WipesOutOthersUnlessItChecksItsOwnKey) {
+  EXPECT_TRUE(
+      loses_between_steps("on.save = 'db.add quota limit 9; db.put undo db.delete; db.get x'"));
+  EXPECT_TRUE(loses_between_steps("on.save = 'db.put undo db.txn put {key} none; db.get x'"));
+  EXPECT_FALSE(loses_between_steps(
+      "on.save = 'db.put undo db.txn expect {key} {value} put {key} none; db.get x'"));
+}
+
 TEST(SingleCache, IsFreshOnlyIfEveryWritePassesIt) {
   const auto is_fresh = [](const std::string& bulk) {
     const Design design =
