@@ -46,10 +46,14 @@ bool is_early_mark(const world::System& system, const DataUses& uses, const Data
          });
 }
 
+bool clears(const DataUse& use) {
+  return !use.is_volatile() && (use.function == Function::del ||
+                                (use.function == Function::put && !mentions(use.value, "{")));
+}
+
 // Until a later step has stored what it has read, that value is only in the memory of one node.
 bool clears_before_copying(const DataUses& uses, const DataUse& removal) {
-  const bool resets = removal.function == Function::put && !mentions(removal.value, "{");
-  return (removal.function == Function::del || resets) && !removal.is_volatile() &&
+  return clears(removal) &&
          std::any_of(&removal + 1, uses.data() + uses.size(), [&](const DataUse& copy) {
            return copy.request == removal.request && copy.step != removal.step &&
                   !copy.is_volatile() && has_effect(copy) && mentions(copy.value, "{result}") &&
@@ -87,17 +91,16 @@ bool deletes_own_reminder(const DataUses& uses, const DataUse& removal) {
 
 // A job moves a value elsewhere, while users go on writing to its key.
 bool deletes_more_than_copied(const DataUses& uses, const DataUse& removal) {
-  if (removal.function != Function::del || removal.timing != Timing::timer ||
-      removal.is_volatile() || removal.is_in_transaction())
+  if (!clears(removal) || removal.timing == Timing::awaited || removal.is_key_guarded())
     return false;
   const auto copies_it = [&](const DataUse& copy) {
     return copy.request == removal.request && has_effect(copy) && copy.source &&
            mentions(copy.value, "{result}") && uses[*copy.source].function == Function::get &&
-           uses[*copy.source].key == removal.key;
+           uses[*copy.source].key == removal.key && uses[*copy.source].step != removal.step;
   };
   const auto changes_it = [&](const DataUse& write) {
-    return is_users(*write.origin) && write.writes() && !write.action.limit &&
-           !write.has_new_keys() && write.meets(removal);
+    return is_users(*write.origin) && write.writes() && write.step != removal.step &&
+           !write.action.limit && !write.has_new_keys() && write.meets(removal);
   };
   return std::ranges::any_of(uses, copies_it) && std::ranges::any_of(uses, changes_it);
 }
@@ -186,7 +189,8 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
                               "Delete it last."));
     if (deletes_more_than_copied(uses, use))
       spots.push_back(spot_at(use,
-                              "deletes " + wording::group(use.key) +
+                              (use.function == Function::del ? "deletes " : "resets ") +
+                                  wording::group(use.key) +
                                   " with whatever was written since it made the copy",
                               "Give each write a key of its own."));
     if (is_early_mark(system, uses, use))

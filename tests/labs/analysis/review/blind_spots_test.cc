@@ -146,6 +146,14 @@ TEST(Undo, WipesOutOthersUnlessItChecksItsOwnKey) {
       "on.save = 'db.put undo db.txn expect {key} {value} put {key} none; db.get x'"));
 }
 
+TEST(Rollup, LosesWhatIsCountedBeforeItsReset) {
+  const std::string start = "on.like = 'db.add likes', on.every-5s = 'db.get likes; ";
+  EXPECT_TRUE(loses_between_steps(start + "db.add total {result}; db.put likes 0'"));
+  EXPECT_TRUE(loses_between_steps(start + "db.txn add total {result} put likes 0'"));
+  EXPECT_FALSE(
+      loses_between_steps(start + "db.txn expect likes {result} add total {result} put likes 0'"));
+}
+
 TEST(SingleCache, IsFreshOnlyIfEveryWritePassesIt) {
   const auto is_fresh = [](const std::string& bulk) {
     const Design design =
