@@ -312,8 +312,12 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
   return std::nullopt;
 }
 
-bool can_be_overtaken_by_peer(const DataUse& write) {
-  return overwrites_from_message(write) && write.service->shard_size() > 1;
+const world::Group* group_that_can_overtake(const DataUse& write) {
+  if (!overwrites_from_message(write)) return nullptr;
+  const auto sent = std::ranges::find(write.path, false, &Hop::is_awaited);
+  for (const Hop& hop : std::span(sent + 1, write.path.end()))
+    if (hop.is_of_handler && hop.caller->shard_size() > 1) return hop.caller;
+  return write.service->shard_size() > 1 ? write.service : nullptr;
 }
 
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required) {
@@ -336,12 +340,12 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
              (other.timing == DataUse::Timing::awaited ||
               (other.function != core::Function::add && !other.meets(write)));
     };
-    if ((can_be_overtaken_by_peer(write) || !arrives_in_order(write)) &&
+    if ((group_that_can_overtake(write) != nullptr || !arrives_in_order(write)) &&
         std::ranges::any_of(uses, is_other_copy) && std::ranges::none_of(uses, repairs))
       return spot_at(write,
                      "overwrites a newer " + wording::group(write.key) +
                          " for good if an old message is held up",
-                     "Let a timer write it again, or let one node read it from a log.");
+                     "Let a timer write it again, or send it only through logs and single nodes.");
   }
   return std::nullopt;
 }

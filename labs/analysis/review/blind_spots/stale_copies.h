@@ -27,7 +27,8 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
 
 // A node that has paused with a message makes its write after a peer has made a later one, and no broker can
 // stop that (Kleppmann, How to do distributed locking, 2016).
-bool can_be_overtaken_by_peer(const DataUse& write);
+// This is the first group with several nodes between the message and that write. Null if there is none.
+const world::Group* group_that_can_overtake(const DataUse& write);
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required);
 
 // Likewise, an attempt that its caller has given up on may write after the retry, and after later requests.

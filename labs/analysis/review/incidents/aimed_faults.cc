@@ -91,7 +91,8 @@ Episodes stall_subscribers(const world::World& world) {
   const world::System& system = world.system();
   Nodes nodes;
   for (const DataUse& use : trace_data(system))
-    if (can_be_overtaken_by_peer(use)) nodes.push_back(nodes_of(system, use.service->name).front());
+    if (const world::Group* const group = group_that_can_overtake(use))
+      nodes.push_back(nodes_of(system, group->name).front());
   if (nodes.empty()) return {};
   std::ranges::sort(nodes);
   nodes.erase(std::unique(nodes.begin(), nodes.end()), nodes.end());

@@ -9,6 +9,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"indexer-calls-one-node", "consistency", "paused until"},
+    {"enricher-before-one-writer", "consistency", "paused until"},
     {"checked-edit-then-view", "consistency", "paused until"},
     {"two-timers-copy-a-price", "", "only a timer brings"},
     {"waiting-list-opens-later", "", "While they all pass it"},
