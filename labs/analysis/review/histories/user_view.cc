@@ -71,7 +71,8 @@ std::vector<Wrapping> wrappings_in(world::System system) {
 // Only subscribers write it, each with the value that its request has put in a store without initial data.
 bool reads_plain_copy(const DataUses& uses, const DataUse& read) {
   const auto puts_sent_value = [](const DataUse& use) {
-    return use.function == core::Function::put && use.value == "{value}" && !use.is_volatile();
+    return use.function == core::Function::put && use.value == "{value}" && !use.is_volatile() &&
+           !use.action.fenced;
   };
   bool is_copy = false;
   for (const DataUse& write : uses) {
