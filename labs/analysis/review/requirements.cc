@@ -87,6 +87,7 @@ std::optional<double> parse_write_share(Phrase& phrase, double number) {
 struct StatedRate {
   double rate = 0, unit = 1;
   std::optional<bool> is_of_writes{};
+  std::string noun{};  // Such as `orders`. Empty if it counts any request.
 };
 
 // `100 writes/s` or `100 rps writes`.
@@ -97,6 +98,7 @@ StatedRate parse_rate(Phrase& phrase) {
     else if (phrase.take(kReadWords)) stated.is_of_writes = false;
   };
   take_operation();
+  stated.noun = phrase.counted_noun();
   stated.unit = phrase.per_second();
   stated.rate *= stated.unit;
   if (!stated.is_of_writes && !phrase.begins_clause()) take_operation();
@@ -109,22 +111,36 @@ bool has_rate_next(Phrase phrase, bool of_writes) try {
   return false;
 }
 
-// One rate, or `1,000 reads/s and 100 writes/s`. Returns its unit.
-double parse_usual_load(Phrase& phrase, Requirements& into) {
+// One rate, or `1,000 reads/s and 100 writes/s`. Returns the first.
+StatedRate parse_usual_load(Phrase& phrase, Requirements& into) {
   const StatedRate first = parse_rate(phrase);
   into.load = first.rate;
-  if (!first.is_of_writes) return first.unit;
+  if (!first.is_of_writes) return first;
   phrase.take("and|plus|+");
   const double more = has_rate_next(phrase, !*first.is_of_writes) ? parse_rate(phrase).rate : 0;
   into.load += more;
   into.write_share = (*first.is_of_writes ? first.rate : more) / into.load;
-  return first.unit;
+  return first;
+}
+
+// How many requests a second each of its number stands for. With no unit, it has that of the usual load.
+double parse_unit_of_peak(Phrase& phrase, const StatedRate& usual, const Requirements& required) {
+  const bool is_of_writes = phrase.take(kWriteWords);
+  if (is_of_writes || phrase.take(kReadWords)) {
+    const double share =
+        is_of_writes ? required.write_share.value_or(0) : 1 - required.write_share.value_or(1);
+    if (share == 0) phrase.refuse("give the share of writes before such a peak");
+    return phrase.per_second() / share;
+  }
+  if (const std::string noun = phrase.counted_noun(); !noun.empty() && noun != usual.noun)
+    phrase.refuse("the peak must count the same requests as the usual load");
+  return phrase.take_rate_unit().value_or(usual.unit);
 }
 
 void parse_load(Phrase& phrase, Requirements& into) {
   do skip_hedges(phrase);
   while (phrase.take(kUsually));
-  const double unit = parse_usual_load(phrase, into);
+  const StatedRate usual = parse_usual_load(phrase, into);
   into.peak = into.load;
   into.peak_seconds = 0;
   for (;;) {
@@ -149,9 +165,8 @@ void parse_load(Phrase& phrase, Requirements& into) {
       into.write_share = share;
       continue;
     }
-    // With no unit, a peak has that of the usual load.
     if (phrase.take(kTimes)) parse_peak(phrase, number * into.load, true, into);
-    else parse_peak(phrase, number * phrase.take_rate_unit().value_or(unit), is_peak, into);
+    else parse_peak(phrase, number * parse_unit_of_peak(phrase, usual, into), is_peak, into);
   }
   into.peak_seconds =
       into.peak_seconds > 0 ? std::min(into.peak_seconds, kWeekSeconds) : kHourSeconds;

@@ -50,8 +50,9 @@ void check_counted_endpoints(const Design& design) {
       if (is_active(users) && !endpoint.empty() && !outcome::is_store_request(endpoint))
         shares[strings::to_lower(endpoint)] += rate;
   for (const auto& [name, share] : shares)
-    for (const char* const ending : {"", "s", "es"})
-      if (share > 0 && share < 0.999 && std::ranges::count(words, name + ending) > 0 &&
+    for (const std::string& form :
+         {name, name + "s", name + "es", name.substr(0, name.size() - 1) + "ies"})
+      if (share > 0 && share < 0.999 && std::ranges::count(words, form) > 0 &&
           name != handlers::kRead && name != handlers::kWrite)
         throw BadRequirement("load", "Load: only " + wording::percent(share) +
                                          " of the users' requests are `" + name +

@@ -177,6 +177,14 @@ std::optional<double> Phrase::take_rate_unit() {
   return 1 / period();
 }
 
+std::string Phrase::counted_noun() const {
+  constexpr std::string_view kAnyRequest =
+      "requests|request|reqs|req|calls|hits|operations|ops|api|http|rps|qps|tps|rpm|daily|hourly|"
+      "per|an|a|every";
+  if (has_next(kAnyRequest) || !Phrase(*this).take_rate_unit()) return "";
+  return rest_.substr(0, rest_.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
+}
+
 double Phrase::per_second() {
   const std::optional<double> factor = take_rate_unit();
   if (!factor) expected("a unit such as /s");

@@ -199,6 +199,8 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"load", "10/s, peaks of 10x outside business hours"},
       {"load", "10/s, peaks of 10x on weekdays after lunch"},
       {"load", "10/s, peaks of 10x between breakfast and dinner"},
+      {"load", "20/s, peaks of 200 checkouts/s"},
+      {"load", "20/s, peaks of 200 updates/s"},
       {"survive", "a multi-zone outage"},
       {"load", "10/s, 50 at peak per region"},
       {"consistency", "eventual is fine, but users must see their own posts"},
@@ -293,6 +295,12 @@ TEST(DesignText, AnEditKeepsTheRest) {
   EXPECT_EQ(read_entries(with, kRequirementsBlock), entries);
   EXPECT_EQ(with_block(with, kSystemBlock, "new"), edited(with, "# a comment", "new"));
   EXPECT_TRUE(with.starts_with("# Mine\n\nBefore.\n") && with.ends_with("After.\n"));
+}
+
+TEST(Requirements, APeakOfWritesKeepsTheMix) {
+  EXPECT_DOUBLE_EQ(read_one("load", "90 reads/s, 10 updates/s, peaks of 300 updates/s").peak, 3000);
+  EXPECT_DOUBLE_EQ(read_one("load", "100/s, 80 % reads, 400 reads/s at peak").peak, 500);
+  EXPECT_DOUBLE_EQ(read_one("load", "10 orders/s, peaks of 50 orders/s").peak, 50);
 }
 
 TEST(Requirements, SayHowLongThePeakLasts) {
