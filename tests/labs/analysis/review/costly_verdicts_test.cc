@@ -11,7 +11,7 @@ TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetP
 const KnownDesign kCostlyDesigns[] = {
     {"indexer-calls-one-node", "consistency", "paused until"},
     {"enricher-before-one-writer", "consistency", "paused until"},
-    {"checked-edit-then-view", "consistency", "paused until"},
+    {"checked-edit-then-view", "", "for good if an old message"},
     {"two-timers-copy-a-price", "", "only a timer brings"},
     {"waiting-list-opens-later", "", "While they all pass it"},
     {"timer-copies-once-sold-out", "", "While they all pass it"},
