@@ -391,7 +391,8 @@ std::optional<BlindSpot> late_write_before_check(const world::System& system,
   for (const DataUse& check : uses)
     for (const DataUse& write : uses)
       if (check.timing == DataUse::Timing::awaited && check.writes() && check.depends_on_value() &&
-          write.timing == DataUse::Timing::message && write.writes() && write.meets(check))
+          !check.has_new_keys() && write.timing == DataUse::Timing::message && write.writes() &&
+          write.meets(check))
         return spot_at(check,
                        "checks " + wording::group(check.key) +
                            ", which a subscriber changes after the user's answer",

@@ -154,6 +154,20 @@ TEST(Rollup, LosesWhatIsCountedBeforeItsReset) {
       loses_between_steps(start + "db.txn expect likes {result} add total {result} put likes 0'"));
 }
 
+TEST(Check, IsStaleOnlyIfALaterRequestMakesIt) {
+  const auto is_stale = [](const std::string& key) {
+    const Design design = small_design(
+        "",
+        api("on.book = 'db.create " + key + "; q.publish m'") +
+            "{ name = 'db', kind = 'raft' }, { name = 'q', kind = 'queue' }, " +
+            "{ name = 'worker', kind = 'service', on.'q.m' = 'db.delete " + key + "' }",
+        {});
+    return late_write_before_check(design.system, Consistency::read_your_writes).has_value();
+  };
+  EXPECT_TRUE(is_stale("seat:{key}"));
+  EXPECT_FALSE(is_stale("order:{id}"));
+}
+
 TEST(SingleCache, IsFreshOnlyIfEveryWritePassesIt) {
   const auto is_fresh = [](const std::string& bulk) {
     const Design design =
