@@ -85,7 +85,7 @@ std::optional<BlindSpot> same_key_twice(const DataUses& uses, const DataUse& fir
   for (const DataUse& second : uses) {
     if (!first.precedes(second) || last_message(second) != last_message(first) ||
         !second.meets(first) || second.has_new_keys() || !(first.writes() || second.writes()) ||
-        second.is_key_guarded())
+        second.checks_own_key)
       continue;
     const bool is_passed_on = second.source && &uses[*second.source] == &first &&
                               (second.is_conditional || mentions(second.value, "{result}"));

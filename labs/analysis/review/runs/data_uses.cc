@@ -261,6 +261,9 @@ class DataTracer {
       // What was read earlier may be out of date, even under a lock. A counter gives each number once.
       if (action.is_conditional() && before.result == kNewNumber)
         own.guards.push_back(before.counter);
+      own.checks_own_key = operation.function == Function::create ||
+                           operation.function == Function::cas || action.limit ||
+                           std::ranges::count(checked_keys(action), operation.key) > 0;
       own.store = callee;
       own.action = action;
       own.function = operation.function;

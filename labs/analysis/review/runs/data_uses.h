@@ -36,6 +36,7 @@ struct DataUse {
   // The keys that an atomic step has both checked and changed, here or earlier: a transaction, a counter
   // with a limit or a condition, or a `create`.
   std::vector<std::string> guards{};
+  bool checks_own_key = false;  // In the same atomic step.
   bool is_marked = false;  // Its transaction also creates another key, so it commits only once.
   bool is_conditional = false;  // This step has a condition, or a call that leads to it has.
   bool is_cached = false;       // Some cache on its way may answer instead.

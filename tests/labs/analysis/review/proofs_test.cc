@@ -120,6 +120,8 @@ TEST(Isolation, MustFitWhatTheHandlersDo) {
   EXPECT_FALSE(is_sound("serializable", "db.get a:{key}; db.put a:{key} {value}"));
   EXPECT_TRUE(is_sound("serializable",
                        "db.get a:{key}; db.txn expect a:{key} {result} put a:{key} {value}"));
+  EXPECT_TRUE(is_sound("serializable", "db.get a:{key}; db.create a:{key}"));
+  EXPECT_FALSE(is_sound("serializable", "db.create a:{key} new; db.put a:{key} {value}"));
   EXPECT_FALSE(is_sound("serializable", "db.get list; db.get a:{item} each"));
   EXPECT_FALSE(
       is_sound("serializable", report + "', on.every-24h = 'db.put a:k0 2; db.put b:k0 2"));
