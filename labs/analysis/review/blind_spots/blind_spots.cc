@@ -248,7 +248,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       unsent.hazard = core::Weakness::dual_write;
     return unsent;
   }
-  if ((write.function == Function::add || write.function == Function::append) && !write.is_marked)
+  if ((write.function == Function::add || write.function == Function::append) && !write.is_marked())
     return spot("counts twice if a message comes again",
                 "Note each message's `{id}` in the same transaction.");
   if (follows_an_update(uses, write) && is_untraceable(uses, write))

@@ -87,7 +87,7 @@ bool arrives_in_order(const DataUse& use) {
 bool overwrites_from_message(const DataUse& write) {
   return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
          write.function == core::Function::put && !write.is_volatile() && !write.has_new_keys() &&
-         mentions(write.value, "{") && !(write.is_marked && arrives_in_order(write));
+         mentions(write.value, "{") && !(write.is_marked() && arrives_in_order(write));
 }
 
 bool reads_changing_key(const DataUses& uses, const DataUse& read) {
@@ -354,7 +354,7 @@ const Hop* retry_that_overtakes(const world::System& system, const DataUses& use
                                 const DataUse& write) {
   using core::Function;
   if (write.timing != DataUse::Timing::awaited || write.is_volatile() || write.has_new_keys() ||
-      write.is_marked)
+      write.is_marked())
     return nullptr;
   const auto differs = [&](const DataUse& other) {
     if (!other.writes() || !other.meets(write)) return false;

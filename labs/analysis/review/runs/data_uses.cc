@@ -107,6 +107,19 @@ std::string mark_key(const std::vector<KeyOperation>& transaction, const KeyOper
   return "";
 }
 
+// The marks of single requests may be swept, long after any retry.
+bool can_lose_mark(const DataUses& uses, const DataUse& marked) {
+  const DataUse mark{.request = marked.request,
+                     .service = marked.service,
+                     .store = marked.store,
+                     .key = marked.mark};
+  if (mark.has_new_keys()) return mentions(mark.key, kIdOfChange);
+  return std::ranges::any_of(uses, [&](const DataUse& use) {
+    return use.meets(mark) &&
+           (use.function == Function::del || (use.function == Function::put && use.value.empty()));
+  });
+}
+
 class DataTracer {
  public:
   DataTracer(const world::System& system, const ActionCounts& measured,
@@ -126,6 +139,8 @@ class DataTracer {
         for (DataUse& read : uses_) read.is_answer |= read.is_returned_with(uses_[*end.source]);
       }
     }
+    for (DataUse& use : uses_)
+      if (use.is_marked() && can_lose_mark(uses_, use)) use.mark.clear();
     return std::move(uses_);
   }
   bool is_complete() const { return visits_left_ >= 0; }
@@ -252,8 +267,7 @@ class DataTracer {
     const std::vector<KeyOperation> operations = operations_of(action, callee, received);
     for (const KeyOperation& operation : operations) {
       Flow own = before;
-      const std::string mark = mark_key(operations, operation);
-      own.is_marked = !mark.empty() && !mentions(before.resolve(mark), kIdOfChange);
+      own.mark = before.resolve(mark_key(operations, operation));
       own.rate *= frequency_of(action, own.step);
       own.is_conditional |= action.is_conditional();
       // A message comes again until its handler gets through.

@@ -36,8 +36,9 @@ struct DataUse {
   // The keys that an atomic step has both checked and changed, here or earlier: a transaction, a counter
   // with a limit or a condition, or a `create`.
   std::vector<std::string> guards{};
+  // Another key that its transaction creates and nothing deletes, so that it commits only once.
+  std::string mark{};
   bool checks_own_key = false;  // In the same atomic step.
-  bool is_marked = false;  // Its transaction also creates another key, so it commits only once.
   bool is_conditional = false;  // This step has a condition, or a call that leads to it has.
   bool is_cached = false;       // Some cache on its way may answer instead.
 
@@ -75,6 +76,7 @@ struct DataUse {
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   // Also if a timer has sent that message.
   bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }
+  bool is_marked() const { return !mark.empty(); }
   bool is_guarded() const { return !guards.empty(); }
   bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }
   bool stores_count() const;  // It overwrites a key with what an unchecked counter has returned.

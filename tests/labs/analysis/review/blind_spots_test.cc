@@ -196,6 +196,8 @@ TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
   EXPECT_TRUE(is_sound(retries, "db.put {key} seen"));
   EXPECT_FALSE(is_sound(retries, "db.put {key} seen', on.forget = 'db.delete"));
   EXPECT_FALSE(is_sound(retries, "db.add quota limit 1000000; db.put"));
+  EXPECT_FALSE(
+      is_sound(retries, "db.txn expect lock \"\" put lock 1 put {key} {value}; db.delete lock"));
   EXPECT_TRUE(is_sound(retries, "db.create"));
   EXPECT_FALSE(is_sound(retries, "db.create', on.forget = 'db.delete"));
   EXPECT_TRUE(is_sound(retries, "db.put order:{id}"));
