@@ -75,7 +75,7 @@ std::optional<double> parse_write_share(Phrase& phrase, double number) {
 struct StatedRate {
   double rate = 0, unit = 1;
   std::optional<bool> is_of_writes{};
-  std::string noun{};  // Such as `orders`. Empty if it counts any request.
+  std::string noun{};  // Such as `order`. Empty if it counts any request.
 };
 
 // `100 writes/s` or `100 rps writes`.

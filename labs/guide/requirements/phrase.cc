@@ -155,8 +155,9 @@ double Phrase::unit(std::initializer_list<Unit> units, const std::string& what) 
   expected(what);
 }
 
+constexpr std::string_view kRateUnits = "rps|qps|tps|rpm|daily|hourly|/|per|an|a|every";
+
 std::optional<double> Phrase::take_rate_unit() {
-  constexpr std::string_view kUnits = "rps|qps|tps|rpm|daily|hourly|/|per|an|a|every";
   constexpr std::string_view kNoRequests =
       "users|user|dau|mau|visitors|customers|sessions|concurrent|active|bytes|kb|mb|gb|tb|kib|mib|"
       "gib|mbit|gbit|megabytes|gigabytes|terabytes";
@@ -165,7 +166,7 @@ std::optional<double> Phrase::take_rate_unit() {
       "reads|read|writes|write|peak|at|on|during|for|in|with|and|x|times|b|hundred|thousand|"
       "million|millions|mil|mio|mm|mn|billion|lakh|crore|dozen";
   int nouns = 0;
-  for (Phrase ahead = *this; !ahead.has_next(kUnits); ++nouns) {
+  for (Phrase ahead = *this; !ahead.has_next(kRateUnits); ++nouns) {
     if (ahead.has_next(kNoRequests)) refuse("it must count requests, and not users or bytes");
     if (nouns == 2 || ahead.begins_clause() || ahead.has_next(kNoNouns) || !ahead.take_word())
       return std::nullopt;
@@ -178,11 +179,14 @@ std::optional<double> Phrase::take_rate_unit() {
 }
 
 std::string Phrase::counted_noun() const {
-  constexpr std::string_view kAnyRequest =
-      "requests|request|reqs|req|calls|hits|operations|ops|api|http|rps|qps|tps|rpm|daily|hourly|"
-      "per|an|a|every";
-  if (has_next(kAnyRequest) || !Phrase(*this).take_rate_unit()) return "";
-  return rest_.substr(0, rest_.find_first_not_of("abcdefghijklmnopqrstuvwxyz"));
+  constexpr std::string_view kAnyRequest = "requests|request|reqs|req|calls|hits|operations|ops";
+  if (!Phrase(*this).take_rate_unit()) return "";
+  std::string noun;
+  for (Phrase ahead = *this; !ahead.has_next(kRateUnits); ahead.take_word())
+    noun =
+        ahead.has_next(kAnyRequest) ? "" : ahead.rest_.substr(0, ahead.rest_.find_first_of(" /"));
+  if (noun.ends_with('s')) noun.pop_back();
+  return noun;
 }
 
 double Phrase::per_second() {

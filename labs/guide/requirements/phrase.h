@@ -71,7 +71,7 @@ class Phrase {
   }
   // `rps`, or `orders a day` with any noun.
   std::optional<double> take_rate_unit();
-  // The `orders` of `orders/s`, if such a unit is next. Empty if it is a word for any request.
+  // The `order` of `new orders/s`, if such a unit is next. Empty if it is a word for any request.
   std::string counted_noun() const;
   double per_second();
   double period();  // A unit of time, in seconds.

@@ -201,6 +201,7 @@ TEST(Requirements, AreRefusedRatherThanReadAsLess) {
       {"load", "10/s, peaks of 10x between breakfast and dinner"},
       {"load", "20/s, peaks of 200 checkouts/s"},
       {"load", "20/s, peaks of 200 updates/s"},
+      {"load", "10 page views/s, peaks of 50 page edits/s"},
       {"survive", "a multi-zone outage"},
       {"load", "10/s, 50 at peak per region"},
       {"consistency", "eventual is fine, but users must see their own posts"},
@@ -300,7 +301,7 @@ TEST(DesignText, AnEditKeepsTheRest) {
 TEST(Requirements, APeakOfWritesKeepsTheMix) {
   EXPECT_DOUBLE_EQ(read_one("load", "90 reads/s, 10 updates/s, peaks of 300 updates/s").peak, 3000);
   EXPECT_DOUBLE_EQ(read_one("load", "100/s, 80 % reads, 400 reads/s at peak").peak, 500);
-  EXPECT_DOUBLE_EQ(read_one("load", "10 orders/s, peaks of 50 orders/s").peak, 50);
+  EXPECT_DOUBLE_EQ(read_one("load", "1 new order/s, peaks of 50 orders/s").peak, 50);
 }
 
 TEST(Requirements, SayHowLongThePeakLasts) {
