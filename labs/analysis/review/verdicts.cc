@@ -11,6 +11,7 @@
 #include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
+#include "labs/analysis/review/premises.h"
 #include "labs/analysis/review/proofs/rule_proof.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"

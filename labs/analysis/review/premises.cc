@@ -1,0 +1,67 @@
+#include "labs/analysis/review/premises.h"
+
+#include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+std::string premise_of_answers(const outcome::Outcome& outcome) {
+  for (const auto& [endpoint, requests] : outcome.endpoints)
+    if (requests.declined > requests.served)
+      return " The application declines " +
+             wording::percent(static_cast<double>(requests.declined) /
+                              static_cast<double>(requests.ended())) +
+             " of the " + class_name(endpoint) + ", which is no failure.";
+  return "";
+}
+
+std::string premise_of_keys(const Design& design) {
+  if (cache_lifetimes(design.system).empty()) return "";
+  std::vector<std::string> stores;
+  std::uint64_t keys = 0;
+  const world::System filled = system_with_data(design);
+  const DataUses uses = trace_data(filled);
+  for (const world::Group& store : filled.groups) {
+    const auto reads_it = [&](const DataUse& use) {
+      return use.store == &store && use.reads() &&
+             (use.searches() || can_be_same_key(use.key, "{key}"));
+    };
+    if (store.preload <= design.system.find(store.name)->preload ||
+        std::ranges::none_of(uses, reads_it))
+      continue;
+    stores.push_back(wording::group(store.name));
+    keys = store.preload;
+  }
+  if (stores.empty()) return "";
+  return " This assumes that the users' " + strings::format_integer(keys, "key") +
+         " already exist in " + strings::join_list(stores) + ".";
+}
+
+std::string premise_of_peak(const Design& design) {
+  const auto adds_data = [](const DataUse& use) {
+    return use.extends() || (use.writes() && use.has_new_keys());
+  };
+  return design.requirements.peak > design.requirements.load &&
+                 std::ranges::any_of(trace_data(design.system), adds_data)
+             ? " There is room for a week of new rows." +
+                   premise_of_peak_length(design.requirements)
+             : "";
+}
+
+}  // namespace
+
+std::string premise_of_peak_length(const Requirements& required) {
+  return " The peaks of a week are taken to add up to " +
+         wording::time(from_seconds(required.peak_seconds)) + ".";
+}
+
+std::string premises_of_load(Examination& examination) {
+  const Design& design = examination.design();
+  return premise_of_answers(examination.peak().outcome) + premise_of_keys(design) +
+         premise_of_peak(design);
+}
+
+}  // namespace review
