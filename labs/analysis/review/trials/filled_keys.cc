@@ -102,14 +102,18 @@ std::string handler_that_does_more(Runner& runner, const Design& model, const Ke
   return "";
 }
 
-// Counting steps does not show that one of them adds a larger amount, or carries a large value which cannot be preloaded.
-bool grows_with(const DataUses& uses, const DataUse& step, const DataUse& write) {
+// Counting steps does not show that one of them adds another amount, looks up another key, or carries a
+// large value which cannot be preloaded.
+bool changes_with(const DataUses& uses, const DataUse& step, const DataUse& write) {
   constexpr double kLarge = 20e3;
-  if (!sets_value(write.function) || !mentions(write.key, "{")) return false;
-  if (step.function == core::Function::add && mentions(step.value, "{result}") && step.source &&
-      write.request != step.request)
-    return write.meets(uses[*step.source]);
-  return step.reads() &&
+  if (!write.writes() || !mentions(write.key, "{")) return false;
+  const bool uses_result =
+      mentions(step.key, "{result}") ||
+      (step.function == core::Function::add && mentions(step.value, "{result}"));
+  if (uses_result && step.source && write.request != step.request &&
+      write.meets(uses[*step.source]))
+    return true;
+  return sets_value(write.function) && step.reads() &&
          (mentions(step.key, "{result}") || write.function == core::Function::create) &&
          write.meets(step) && value_bytes(uses, write) >= kLarge;
 }
@@ -117,7 +121,7 @@ bool grows_with(const DataUses& uses, const DataUse& step, const DataUse& write)
 std::string step_that_carries_more(const DataUses& uses) {
   for (const DataUse& step : uses)
     for (const DataUse& write : uses)
-      if (grows_with(uses, step, write)) return describe_action(step.step, step.action);
+      if (changes_with(uses, step, write)) return describe_action(step.step, step.action);
   return "";
 }
 

@@ -9,6 +9,9 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"small-blobs-cross-regions", "", "Once all are"},
+    {"pointers-diverge", "", "Once all are"},
+    {"price-is-deleted", "", "Once all are"},
     {"indexer-calls-one-node", "consistency", "paused until"},
     {"enricher-before-one-writer", "consistency", "paused until"},
     {"checked-edit-then-view", "", "for good if an old message"},
