@@ -5,6 +5,7 @@
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
+#include "labs/text/strings.h"
 #include "mechanisms/core/containers/sized_value.h"
 #include "mechanisms/interfaces/store/scan.h"
 
@@ -65,15 +66,39 @@ bool only_overwrites(const DataUses& uses, const DataUse& write) {
          uses[*write.source].searches() && uses[*write.source].has_same_store(write);
 }
 
-// A key may be made of an ID that another step has stored. This many new ones come each second.
+// A key may be made of an ID that another step has stored, or of a counter. This many new ones come each second.
 double new_names_for(const DataUses& uses, const DataUse& write) {
   if (!write.source || !mentions(write.key, "{result}")) return 0;
   double rate = 0;
   for (const DataUse& other : uses)
-    if (other.function == Function::put && other.meets(uses[*write.source]) &&
-        variants_of(other.value, *other.origin) == kCountless)
+    if (other.meets(uses[*write.source]) &&
+        (other.function == Function::add ||
+         (other.function == Function::put &&
+          variants_of(other.value, *other.origin) == kCountless)))
       rate += other.rate;
+  // Each name that all keys share brings a new generation of them.
+  if (rate > 0 && !mentions(uses[*write.source].key, "{"))
+    rate *= variants_of(strings::replace_all(write.key, "{result}", ""), *write.origin);
   return rate;
+}
+
+// What is looked up may be one of a few constants, such as the name of a plan.
+double keys_of(const DataUses& uses, const DataUse& write) {
+  if (write.has_new_keys()) return kCountless;
+  const double most = variants_of(write.key, *write.origin);
+  if (!write.source || !mentions(write.key, "{result}") || uses[*write.source].searches())
+    return most;
+  std::set<std::string> values;
+  for (const DataUse& other : uses) {
+    if (!other.writes() || !other.meets(uses[*write.source])) continue;
+    if (other.function == Function::del) continue;
+    if ((other.function != Function::put && other.function != Function::create) ||
+        mentions(other.value, "{"))
+      return most;
+    values.insert(other.value);
+  }
+  return static_cast<double>(values.size() + 1) *
+         variants_of(strings::replace_all(write.key, "{result}", ""), *write.origin);
 }
 
 Inflow inflow_of(const DataUses& uses, const DataUse& write) {
@@ -81,7 +106,7 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   Inflow inflow{.write = write,
                 .rate = write.rate,
                 .bytes = static_cast<double>(write.key.size()) + value_bytes(uses, write),
-                .keys = write.has_new_keys() ? kCountless : variants_of(write.key, *write.origin)};
+                .keys = keys_of(uses, write)};
   if (write.store != nullptr && mentions(write.key, "{shard}") && write.shard_key.empty())
     inflow.keys *= shards_in_use(write);
   if (write.function == Function::insert)

@@ -180,7 +180,7 @@ const KnownDesign kKnownDesigns[] = {
     {"retention-never-deletes", "", "would not fit"},
     {"undo-grows-a-value", "load", "extends"},
     {"result-is-stored-many-times", "load budget", "for storage"},
-    {"all-share-one-quota", "", "reach its limit"},
+    {"all-share-one-quota", "load", "used up after 11 h"},
     {"second-counter-passes-threshold", "", "always runs"},
     {"own-price-of-traffic", "budget", "for traffic"},
     {"inner-read-grows", "budget", "for traffic"},
