@@ -151,7 +151,8 @@ class DataTracer {
     std::string result{};
     std::string counter{};                      // The key that was last added to.
     std::optional<std::size_t> value_source{};  // The read that the received value comes from.
-    bool is_of_feed = false;                    // It has come through a change feed.
+    bool has_lock = false;
+    bool is_of_feed = false;  // It has come through a change feed.
 
     std::string resolve(const std::string& text) const {
       constexpr std::size_t kLongest = 1000;  // Each call could double it.
@@ -161,6 +162,7 @@ class DataTracer {
       bindings[static_cast<std::size_t>(Placeholder::value)] = value.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::result)] = result;
       if (is_of_feed) bindings[static_cast<std::size_t>(Placeholder::id)] = kIdOfChange;
+      if (!has_lock) bindings[static_cast<std::size_t>(Placeholder::token)] = "0";
       // A message does not say who has caused it.
       if (timing == Timing::message)
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
@@ -298,7 +300,8 @@ class DataTracer {
       if (own.function == Function::create && mentions(own.key, "{tick}") &&
           own.period > core::Duration{})
         flow.rate = std::min(flow.rate, 1000 / core::to_ms(own.period));
-      if (own.function != Function::acquire) uses_.push_back(own);
+      if (own.function == Function::acquire) flow.has_lock = true;
+      else uses_.push_back(own);
       for (const CallGraph::Call& call : visit.calls)
         if (call.step == step && call.action == action) make_call(call, own, flow);
     }
