@@ -82,9 +82,14 @@ std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& fir
 // A lock does not join the two steps, since its holder may pause. Nor does a fence, which stops the old
 // holder only once the new one has written.
 std::optional<BlindSpot> same_key_twice(const DataUses& uses, const DataUse& first) {
+  const auto looks_at_it = [&](const DataUse& other) {
+    return other.depends_on_value() && other.meets(first);
+  };
+  if (!(first.reads() || first.writes()) || std::ranges::none_of(uses, looks_at_it))
+    return std::nullopt;
   for (const DataUse& second : uses) {
     if (!first.precedes(second) || last_message(second) != last_message(first) ||
-        !second.meets(first) || second.has_new_keys() || !(first.writes() || second.writes()) ||
+        !second.meets(first) || second.has_private_key() || !(first.writes() || second.writes()) ||
         second.checks_own_key)
       continue;
     const bool is_passed_on = second.source && &uses[*second.source] == &first &&
@@ -105,9 +110,9 @@ std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consisten
   if (required < Consistency::linearizable) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& use : uses) {
-    if (std::ranges::none_of(use.path, &Hop::is_of_handler) || !conflicts(uses, use)) continue;
+    if (use.is_volatile() || std::ranges::none_of(use.path, &Hop::is_of_handler)) continue;
     if (auto spot = same_key_twice(uses, use)) return spot;
-    if (required != Consistency::serializable) continue;
+    if (required != Consistency::serializable || !conflicts(uses, use)) continue;
     if (auto spot = use.reads() ? weak_transaction(uses, use) : std::nullopt) return spot;
     if (auto spot = separate_steps(uses, use)) return spot;
   }

@@ -372,6 +372,13 @@ bool DataUse::has_new_keys() const {
              [&](std::string_view placeholder) { return mentions(key, placeholder); });
 }
 
+bool DataUse::has_private_key() const {
+  return DataUse{
+      .function = function,
+      .key = strings::replace_all(strings::replace_all(key, "{second}", ""), "{tick}", "")}
+      .has_new_keys();
+}
+
 std::size_t DataUse::shared_hops(const DataUse& other) const {
   const auto [end, other_end] = std::ranges::mismatch(path, other.path, {}, &Hop::id, &Hop::id);
   return request == other.request ? end - path.begin() : 0;

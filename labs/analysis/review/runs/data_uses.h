@@ -79,8 +79,9 @@ struct DataUse {
   bool is_marked() const { return !mark.empty(); }
   bool is_guarded() const { return !guards.empty(); }
   bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }
-  bool stores_count() const;  // It overwrites a key with what an unchecked counter has returned.
-  bool has_new_keys() const;  // Time and again, without end.
+  bool stores_count() const;     // It overwrites a key with what an unchecked counter has returned.
+  bool has_new_keys() const;     // Time and again, without end.
+  bool has_private_key() const;  // No other request has the same. All share that of a second.
   // All requests for that key go to the same cell of its store.
   bool is_in_one_cell() const {
     return store->cells == 1 ||

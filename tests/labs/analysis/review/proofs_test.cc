@@ -122,6 +122,9 @@ TEST(Isolation, MustFitWhatTheHandlersDo) {
                        "db.get a:{key}; db.txn expect a:{key} {result} put a:{key} {value}"));
   EXPECT_TRUE(is_sound("serializable", "db.get a:{key}; db.create a:{key}"));
   EXPECT_FALSE(is_sound("serializable", "db.create a:{key} new; db.put a:{key} {value}"));
+  EXPECT_FALSE(
+      is_sound("serializable", "db.get slot:{second}; db.put slot:{second} {id} when {result}="));
+  EXPECT_TRUE(is_sound("serializable", "db.get slot:{id}; db.put slot:{id} 1 when {result}="));
   EXPECT_FALSE(is_sound("serializable", "db.get list; db.get a:{item} each"));
   EXPECT_FALSE(
       is_sound("serializable", report + "', on.every-24h = 'db.put a:k0 2; db.put b:k0 2"));
