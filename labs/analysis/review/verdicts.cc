@@ -272,7 +272,7 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
   for (const auto find : {loss_before_read, stale_cache, gap_in_isolation, late_overwrite,
-                          copy_of_stale_read, late_attempt, late_write_before_check})
+                          copy_of_stale_read, late_attempt, late_write_before_check, moved_key})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;

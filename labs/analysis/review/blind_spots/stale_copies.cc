@@ -400,6 +400,28 @@ std::optional<BlindSpot> late_write_before_check(const world::System& system,
   return std::nullopt;
 }
 
+std::optional<BlindSpot> moved_key(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses) {
+    if (!read.is_answer || read.is_volatile() || !read.source || !mentions(read.key, "{result}") ||
+        !reads_changing_key(uses, read))
+      continue;
+    for (const DataUse& change : uses) {
+      const auto fills_new_key = [&](const DataUse& write) {
+        return write.request == change.request && write.writes() && write.meets(read);
+      };
+      if (change.writes() && change.meets(uses[*read.source]) &&
+          std::ranges::none_of(uses, fills_new_key))
+        return spot_at(read,
+                       "no longer finds what was written to " + wording::group(read.key) +
+                           " after " + describe_action(change.step, change.action),
+                       "Let that request write the new key too.");
+    }
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required) {
   if (required == Consistency::eventual) return std::nullopt;
   const DataUses uses = trace_data(system);

@@ -40,6 +40,9 @@ std::optional<BlindSpot> late_attempt(const world::System& system, Consistency r
 // A user who is declined has read something too.
 std::optional<BlindSpot> late_write_before_check(const world::System& system, Consistency required);
 
+// A key is made of a value that another request changes, such as a generation.
+std::optional<BlindSpot> moved_key(const world::System& system, Consistency required);
+
 // The few keys of a search are all created before its first fault. If they never change again, then no
 // read can show that a write was late or lost.
 std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required);
