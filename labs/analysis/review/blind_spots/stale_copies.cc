@@ -5,6 +5,7 @@
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
 #include "mechanisms/interfaces/store/access.h"
@@ -225,20 +226,21 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     const world::Group* const cache =
         read.action.via.empty() ? read.service : system.find(read.action.via);
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
-        !is_cache(*cache))
+        is_users(*cache) || !has_caches({.groups = {*cache}}))
       continue;
     const auto bypasses_it = [&](const DataUse& write) {
       return write.writes() && write.meets(read) && write.service != cache;
     };
     // All writes pass this one node. It may still fill itself from a copy that lags, since it ends any session.
-    if (cache == read.service && cache->count == 1 && read.store != nullptr &&
+    if (is_cache(*cache) && cache == read.service && cache->count == 1 && read.store != nullptr &&
         std::ranges::none_of(uses, bypasses_it) &&
         (guarantees(*read.store, core::Property::linearizable) ||
          (read.store->kind->has_local_store && read.store->copies() == 1)))
       continue;
     const auto changes_it = [&](const DataUse& write) {
       return write.writes() && write.meets(read) && !write.has_new_keys() &&
-             write.function != core::Function::create;
+             write.function != core::Function::create &&
+             (required != Consistency::read_your_writes || write.origin == read.origin);
     };
     if (std::ranges::any_of(uses, changes_it))
       return BlindSpot{cache->name,
