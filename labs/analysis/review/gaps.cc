@@ -1,5 +1,6 @@
 #include "labs/analysis/review/gaps.h"
 
+#include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/histories/ledger.h"
@@ -483,6 +484,9 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
     if (const std::optional<BlindSpot> spot = abandoned_claim(
             design.system, topic == Topic::survival ? design.requirements.survival->within
                                                     : design.assumptions.repair_time))
+      gap = "But " + spot->clause + ". " + spot->advice;
+  if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
+    if (const std::optional<BlindSpot> spot = stored_fallback(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
   if (gap.empty() && topic == Topic::availability)

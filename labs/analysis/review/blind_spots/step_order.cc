@@ -162,6 +162,29 @@ std::vector<BlindSpot> losses_to_other_requests(const world::System& system) {
 
 }  // namespace
 
+std::optional<BlindSpot> stored_fallback(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& write : uses) {
+    const auto builds_on_it = [&](const DataUse& use) {
+      return use.request != write.request && use.timing == Timing::awaited && use.source &&
+             uses[*use.source].meets(write) &&
+             (use.action.is_conditional() || mentions(use.key, "{result}") ||
+              (use.function == Function::add && mentions(use.value, "{result}")));
+    };
+    const auto checks_it = [&](const DataUse& use) {
+      return (use.expected || use.required) && use.meets(write);
+    };
+    if (write.writes() && write.may_have_fallback && write.action.uses_result() &&
+        !write.action.is_conditional() && !write.has_new_keys() &&
+        (std::ranges::any_of(uses, builds_on_it) || std::ranges::any_of(uses, checks_it)))
+      return spot_at(write,
+                     "stores a fallback in " + wording::group(write.key) +
+                         " if a call fails, and later requests build on that even after the repair",
+                     "Remove that `or`, so that the old value stays.");
+  }
+  return std::nullopt;
+}
+
 std::vector<BlindSpot> losses_between_steps(const world::System& system) {
   const DataUses uses = trace_data(system);
   std::vector<BlindSpot> spots = losses_to_other_requests(system);

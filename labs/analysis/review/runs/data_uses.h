@@ -38,9 +38,10 @@ struct DataUse {
   std::vector<std::string> guards{};
   // Another key that its transaction creates and nothing deletes, so that it commits only once.
   std::string mark{};
-  bool checks_own_key = false;  // In the same atomic step.
-  bool is_conditional = false;  // This step has a condition, or a call that leads to it has.
-  bool is_cached = false;       // Some cache on its way may answer instead.
+  bool checks_own_key = false;     // In the same atomic step.
+  bool is_conditional = false;     // This step has a condition, or a call that leads to it has.
+  bool may_have_fallback = false;  // `{result}` may be the value of an `or`.
+  bool is_cached = false;          // Some cache on its way may answer instead.
 
   const world::Group* service = nullptr;
   const world::Group* store = nullptr;  // Null for the service's memory.
