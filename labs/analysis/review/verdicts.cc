@@ -338,7 +338,8 @@ Judgment judge_consistency(Examination& examination) {
                           : "stale reads",
                       1);
   std::vector<BlindSpot> doubts = doubts_about_consistency(design);
-  if (const auto spot = one_sided_branch(design.system, search.actions)) doubts.push_back(*spot);
+  for (const auto find : {one_sided_branch, closed_check})
+    if (const auto spot = find(design.system, search.actions)) doubts.push_back(*spot);
   if (!doubts.empty() && doubts[0].is_certain)
     return missed_for(doubts[0], Weakness::Type::stale_reads, search.run);
   for (const BlindSpot& doubt : doubts)
@@ -407,6 +408,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
   const Design released = in_running_versions(design);  // It differs only during a release.
   if (!spot) spot = untried_timeout(design.system);
   if (!spot) spot = gap_in_proof({&design.system, &released.system}, rule);
+  if (!spot) spot = closed_check(design.system, found.actions);
   if (is_exercised && spot)
     return {.verdict = verdict_of(Status::not_measured, "",
                                   "No run breaks the rule for " + keys + ", but " + spot->clause +

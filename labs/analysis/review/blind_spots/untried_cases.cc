@@ -26,17 +26,6 @@ std::optional<BlindSpot> nested_conditions(const world::System& system) {
   return std::nullopt;
 }
 
-// Such as a threshold that a counter reaches only after hours.
-std::optional<BlindSpot> closed_check(const world::System& system, const ActionCounts& counts) {
-  for (const DataUse& use : trace_data(system)) {
-    if (use.step.position > 0 && !use.reads() && counts.is_never_passed(use.step))
-      return BlindSpot{
-          use.step.group, "those runs never get through " + describe_action(use.step, use.action),
-          "Try it with a check that passes within a hundred requests to the first few keys."};
-  }
-  return std::nullopt;
-}
-
 // As patterns.
 std::set<std::string> unusual_keys_of(const world::Group& users) {
   std::set<std::string> keys;
@@ -82,7 +71,17 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
               describe_action(id, action),
           "Try it with a condition that changes within a hundred requests to the first few keys."};
   }
-  return closed_check(system, counts);
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> closed_check(const world::System& system, const ActionCounts& counts) {
+  for (const DataUse& use : trace_data(system)) {
+    if (use.step.position > 0 && !use.reads() && counts.is_never_passed(use.step))
+      return BlindSpot{
+          use.step.group, "those runs never get through " + describe_action(use.step, use.action),
+          "Try it with a check that passes within a hundred requests to the first few keys."};
+  }
+  return std::nullopt;
 }
 
 std::optional<BlindSpot> untraced_handler(const world::System& system, const ActionCounts& counts) {

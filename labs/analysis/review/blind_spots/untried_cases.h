@@ -7,9 +7,12 @@ namespace review {
 // One that is longer than any fault, so that no run shows what happens when it ends.
 std::optional<BlindSpot> untried_timeout(const world::System& system);
 
-// A call whose condition has always or never held, in the runs with these counts. Or a write or
-// a call behind a check that has never passed.
+// A call whose condition has always or never held, in the runs with these counts.
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
+
+// A write or a call behind a check that has never passed, such as a threshold that a counter reaches only
+// after hours.
+std::optional<BlindSpot> closed_check(const world::System& system, const ActionCounts& counts);
 
 // Patterns are compared as if the users asked for k0, k1 and so on. Their keys may also begin with a region,
 // or be spelled out, and then a step or a rule can name one unnoticed.
