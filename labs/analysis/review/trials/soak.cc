@@ -480,7 +480,9 @@ void add_short_peak(Experiment calm, const Design& design, double factor, LoadRe
   probe.run_for(std::min<core::Duration>({length, 2min, affordable_time(probe)}));
   const bool scales = has_adapted(probe, calm);
   if (length > soak.usage.length || (!scales && length > 30min)) return;
-  for (int moment = 0; moment < (scales ? kMoments : 1) && soak.point.holds; ++moment) {
+  for (int moment = 0; moment < (scales ? kMoments : 1); ++moment) {
+    // A soak that has failed in the step may still have diluted its latency.
+    if (!soak.point.holds && (moment > 0 || !scales)) return;
     if (moment > 0) calm.run_for(1300ms);
     Experiment experiment = calm;
     experiment.set_pace({.factor = factor});
