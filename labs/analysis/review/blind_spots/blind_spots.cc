@@ -201,9 +201,11 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   const auto is_rival = [&](const DataUse& other) {
     return other.writes() && other.request != write.request && other.meets(write);
   };
+  const bool has_peer =
+      write.origin->count > 1 || (write.service->count > 1 && !write.is_sent_as_message());
   if (write.timing == Timing::timer && write.function != Function::del && is_derived &&
-      (must_be_fresh || (required > Consistency::eventual &&
-                         (write.service->count > 1 || std::ranges::any_of(uses, is_rival)))))
+      (must_be_fresh ||
+       (required > Consistency::eventual && (has_peer || std::ranges::any_of(uses, is_rival)))))
     return spot("only a timer brings up to date", kReadOriginal);
   if (copies_part_of_scan(uses, write))
     return spot("is written only for the first keys that a scan finds",
