@@ -105,6 +105,14 @@ bool reads_the_past(const DataUse& read, Consistency required) {
          (required > Consistency::eventual || !words[1].starts_with('-'));
 }
 
+// A request that is only passed on keeps its number, by which some stores know a second attempt.
+bool is_recognized(const DataUses& uses, const DataUse& write) {
+  return expects_retries(*write.store) && std::ranges::all_of(uses, [&](const DataUse& use) {
+           return use.shared_hops(write) < use.path.size() || use.step.position == 0 ||
+                  use.action.operation == handlers::kForward;
+         });
+}
+
 bool has_sessions(const world::Group& store) {
   return !store.kind->descriptor.consistency.own_writes.empty();
 }
@@ -356,7 +364,7 @@ const Hop* retry_that_overtakes(const world::System& system, const DataUses& use
                                 const DataUse& write) {
   using core::Function;
   if (write.timing != DataUse::Timing::awaited || write.is_volatile() || write.has_new_keys() ||
-      write.is_marked())
+      !write.store->kind->has_local_store || is_recognized(uses, write) || write.is_marked())
     return nullptr;
   const auto differs = [&](const DataUse& other) {
     if (!other.writes() || !other.meets(write)) return false;

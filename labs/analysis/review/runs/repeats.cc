@@ -23,13 +23,7 @@ bool is_retried_by_sidecar(const world::System& system, const Hop& hop) {
          !tries_once(*sidecar, *hop.callee);
 }
 
-// The callers of some stores retry without being told to, and the store knows an attempt by its number.
-bool expects_retries(const world::Group& callee) {
-  return callee.kind->has_local_store &&
-         mentions(callee.contract.offer.connection_defaults, kAttemptsSetting);
-}
-
-// Such a store may have forgotten the first attempt by then.
+// A store that expects retries may have forgotten the first attempt by then.
 bool is_retried_unnoticed(const Hop& hop) {
   return hop.caller != nullptr && hop.callee != nullptr &&
          !hop.callee->kind->descriptor.data.write_ids.empty() && expects_retries(*hop.callee) &&
@@ -48,6 +42,11 @@ bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
 }
 
 }  // namespace
+
+bool expects_retries(const world::Group& callee) {
+  return callee.kind->has_local_store &&
+         mentions(callee.contract.offer.connection_defaults, kAttemptsSetting);
+}
 
 std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path) {
   const std::vector<OwnSetting> settings = own_settings(system);

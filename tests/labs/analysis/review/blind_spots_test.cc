@@ -182,6 +182,18 @@ TEST(SingleCache, IsFreshOnlyIfEveryWritePassesIt) {
   EXPECT_FALSE(is_fresh("db.put"));
 }
 
+TEST(Retries, AreHarmlessIfTheStoreRecognizesThem) {
+  const auto is_sound = [](const std::string& handlers, const std::string& kind) {
+    const Design design =
+        small_design("to.api.retry.attempts = 2",
+                     api(handlers) + "{ name = 'db', count = 3, kind = '" + kind + "' }", {});
+    return !late_attempt(design.system, Consistency::linearizable);
+  };
+  EXPECT_TRUE(is_sound("to = ['db']", "ranges"));
+  EXPECT_FALSE(is_sound("to = ['db']", "raft"));
+  EXPECT_FALSE(is_sound("on.view = 'db.get', on.save = 'db.put'", "ranges"));
+}
+
 TEST(Retries, MayBringBackAnOldValueUnlessTheWriteIsMarked) {
   const auto is_sound = [](const std::string& users, const std::string& steps) {
     const Design design = small_design(
