@@ -216,7 +216,10 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   const Outage outage = types.size() == 1                    ? Outage::restart
                         : types.back() == FaultType::restart ? Outage::of_one_node
                                                              : Outage::any;
-  if (const auto timeout = untried_timeout(design.system); timeout && outage == Outage::any)
+  if (const auto timeout = untried_timeout(design.system);
+      timeout &&
+      (outage == Outage::any || (outage == Outage::of_one_node &&
+                                 std::ranges::any_of(design.system.groups, world::is_cache))))
     return timeout->clause + ". " + timeout->advice;
   if (design.requirements.survival->may_lose_writes) return "";
   std::optional<BlindSpot> loss = loss_of_any_write(design.system, outage);

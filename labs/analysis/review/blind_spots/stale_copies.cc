@@ -248,7 +248,8 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     const auto changes_it = [&](const DataUse& write) {
       return write.writes() && write.meets(read) && !write.has_new_keys() &&
              write.function != core::Function::create &&
-             (required != Consistency::read_your_writes || write.origin == read.origin);
+             (is_cache(*cache) || required != Consistency::read_your_writes ||
+              write.origin == read.origin);
     };
     if (std::ranges::any_of(uses, changes_it))
       return BlindSpot{cache->name,
