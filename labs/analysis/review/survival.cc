@@ -18,7 +18,9 @@ std::vector<FaultType> faults_to_survive(const Design& design) {
   const Requirements::Survival& required = *design.requirements.survival;
   const Disaster disaster = required.disaster;
   if (disaster == Disaster::restart) return {FaultType::restart};
-  std::vector<FaultType> types{FaultType::node_dies, FaultType::restart};
+  std::vector<FaultType> types{FaultType::node_dies};
+  if (std::ranges::any_of(design.system.groups, world::is_cache))
+    types.push_back(FaultType::restart);
   if (disaster == Disaster::partition) {
     types.push_back(FaultType::partition);
     return types;
@@ -213,15 +215,13 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
     return examination.baseline().calm.failures.clause() +
            " even without a fault, which hides a few more errors. Fix that first.";
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
-  const Outage outage = types.size() == 1                    ? Outage::restart
-                        : types.back() == FaultType::restart ? Outage::of_one_node
-                                                             : Outage::any;
-  if (const auto timeout = untried_timeout(design.system);
-      timeout &&
-      (outage == Outage::any || (outage == Outage::of_one_node &&
-                                 std::ranges::any_of(design.system.groups, world::is_cache))))
+  if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
   if (design.requirements.survival->may_lose_writes) return "";
+  const Outage outage = types.front() == FaultType::restart ? Outage::restart
+                        : types.back() == FaultType::node_dies || types.back() == FaultType::restart
+                            ? Outage::of_one_node
+                            : Outage::any;
   std::optional<BlindSpot> loss = loss_of_any_write(design.system, outage);
   if (!loss) loss = loss_of_write_quorum(design.system, *design.requirements.survival);
   return loss ? loss->clause + ". " + loss->advice : "";

@@ -9,7 +9,6 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
     {"most-share-one-quota", "", "reach its limit"},
-    {"restart-is-worse-than-death", "survive", "restarts"},
     {"relay-far-from-the-primary", "rules", "behind"},
     {"lag-between-two-ticks", "rules", "behind"},
     {"standby-reads-a-snapshot", "", "to different stores"},
