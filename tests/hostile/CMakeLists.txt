@@ -83,6 +83,7 @@ target_link_libraries(sessions_test PRIVATE sessions GTest::gtest GTest::gtest_m
 
 if(NOT THREADS)
   units(readers labs/analysis/sql labs/analysis/sweep labs/analysis/review/design.cc labs/analysis/review/requirements.cc
+        labs/analysis/review/stated_load.cc
         labs/output/exports/atomic_output.cc app/cli/trace_reader.cc app/library/atomic_file.cc app/library/json_codec.cc labs/output/charts/theme.cc app/window/widgets/theme_file.cc
         mechanisms/security/oauth mechanisms/security/encryption/ciphertext.cc tests/hostile/security_readers.cc
         tests/hostile/readers.cc tests/hostile/gateway_readers.cc tests/hostile/kept.cc)
