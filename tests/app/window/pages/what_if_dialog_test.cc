@@ -247,13 +247,15 @@ TEST(WhatIfInTheWindow, ForALiveWorldTheRunSoFarIsTheBaseline) {
     return whole.view().end > core::kStart + 2s;
   }));
   whole.want(OpenDialog{"what if"});
+  // The world has its own thread, which reports where it stopped some time later.
+  ASSERT_TRUE(whole.until([&] { return !whole.view().status.working; })) << "it does not pause";
+  const core::Time end = whole.view().end;
   whole.click("choice:One more command");
   whole.click("field:time");
   whole.key({kCtrl, kA});
   whole.type("1s");
   whole.click("field:command");
   whole.type("crash S1");
-  const core::Time end = whole.view().end;
   make_it(whole, "with crash S1 at 1s");
   EXPECT_EQ(whole.view().end, end) << "it stood";
   EXPECT_NE(whole.all().find("They diverge at 00:01.000"), std::string::npos) << whole.all();
