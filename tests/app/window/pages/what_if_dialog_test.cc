@@ -43,13 +43,17 @@ void type_value(Whole& whole, const std::string& setting, const std::string& val
   whole.type(value);
 }
 
-void make_it(Whole& whole, const std::string& words) {
-  whole.click("button:Run it");
+void expect_comparison(Whole& whole, const std::string& words) {
   ASSERT_TRUE(whole.until([&] { return whole.sees("figure:Requests that failed:"); }))
       << whole.all();
   whole.click("choice:All metrics");
   ASSERT_TRUE(whole.until([&] { return whole.sees("parting:" + words); })) << whole.all();
   whole.window().draw_until_stable();
+}
+
+void make_it(Whole& whole, const std::string& words) {
+  whole.click("button:Run it");
+  expect_comparison(whole, words);
 }
 
 std::vector<std::string> kept_runs(Whole& whole) {
@@ -147,10 +151,13 @@ TEST(WhatIfInTheWindow, ReportsThatTheOtherRunRejectedACommand) {
   ask_of_recorded(whole);
   whole.click("choice:Without a command");
   whole.click("given:1");
-  make_it(whole, "without command 1, crash leader");
-  EXPECT_NE(whole.all().find("said:In the other run `restart all` is refused"), std::string::npos)
-      << "nobody is down, so nobody restarts\n"
+  whole.click("button:Run it");
+  // The message may be gone again by the time the comparison has been computed.
+  EXPECT_TRUE(whole.until([&] {
+    return whole.all().find("said:In the other run `restart all` is refused") != std::string::npos;
+  })) << "nobody is down, so nobody restarts\n"
       << whole.all();
+  expect_comparison(whole, "without command 1, crash leader");
 }
 
 TEST(WhatIfInTheWindow, ACommandCanBeReplaced) {
