@@ -5,6 +5,7 @@
 #include "labs/engine/record/run_store.h"
 #include "tests/labs/engine/session/sessions.h"
 #include "tests/support/sanitized.h"
+#include "tests/support/wait.h"
 
 namespace session {
 namespace {
@@ -127,7 +128,9 @@ TEST_F(Fork, IsRecordedToItsOwnFileAndALoadedRunIsForkedAsWell) {
   Session loaded(record::open_run(folder / "fork.run"));
   EXPECT_EQ(loaded.recording().digest(), parent->recording().digest());
   EXPECT_EQ(loaded.config().lab.name, "raft-elections");
-  const Status status = quiet(loaded);
+  // Its thread counts the commands in one pass over the file.
+  ASSERT_TRUE(eventually([&] { return loaded.status().own_commands > 0; }));
+  const Status status = loaded.status();
   EXPECT_FALSE(status.live);
   EXPECT_FALSE(status.working);
   EXPECT_EQ(status.now, loaded.recording().end());
