@@ -16,7 +16,7 @@ void LeaseElector::start(Step& step) {
   missed_ = step.now;
   // A lease granted before the restart may still be valid, and its holder is unknown.
   if (!settings_.flaws.forget_grant) granted_until_ = step.now + settings_.lease;
-  locks_.refuse_until(granted_until_);
+  locks_.abstain_until(granted_until_);
   step.set_timer(TimerKind::ask, std::max(granted_until_ - step.now, core::Duration{}));
 }
 

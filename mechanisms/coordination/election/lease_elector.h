@@ -83,7 +83,8 @@ class LeaseElector {
   void on_message(Step& step, core::NodeId from, const Refusal& m);
   void on_message(Step& step, core::NodeId from, const Release& m);
   void on_message(Step& step, core::NodeId from, const LockRequest& m) {
-    step.send(from, locks_.grant_or_refuse(step, m, settings_.lease));
+    if (!locks_.abstains(step.now))
+      step.send(from, locks_.grant_or_refuse(step, m, settings_.lease));
   }
   void on_message(Step&, core::NodeId, const LockRelease& m) { locks_.release(m); }
   void on_timer(Step& step, core::Timer<TimerKind> timer);

@@ -12,7 +12,7 @@ LockReply LockGrants::grant_or_refuse(core::Step& step, const LockRequest& m,
   const auto held = leases_.find(m.lock);
   const bool is_free = held == leases_.end();
   const bool renews = !is_free && held->second.holder == m.holder && held->second.token == m.token;
-  const bool is_new = is_free && m.token > highest && step.now >= refuses_until_;
+  const bool is_new = is_free && m.token > highest;
   if (!renews && !is_new) return {.number = m.number, .lease = {}, .highest = highest};
   if (is_new) {
     step.persist(SaveToken{slot, m.token});

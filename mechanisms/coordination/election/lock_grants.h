@@ -32,7 +32,9 @@ class LockGrants {
   explicit LockGrants(HighestTokens tokens) : tokens_(std::move(tokens)) {}
 
   // After a restart, while leases that it has forgotten may still be valid.
-  void refuse_until(core::Time time) { refuses_until_ = time; }
+  // It does not answer in that time: a refusal would make the caller give way to a rival that is not there.
+  void abstain_until(core::Time time) { abstains_until_ = time; }
+  bool abstains(core::Time now) const { return now < abstains_until_; }
   LockReply grant_or_refuse(core::Step& step, const LockRequest& m, core::Duration lease);
   void release(const LockRelease& m);
   std::vector<core::LockRow> first_rows() const;
@@ -47,7 +49,7 @@ class LockGrants {
 
   HighestTokens tokens_;
   std::map<std::string, Lease> leases_;  // By lock.
-  core::Time refuses_until_{};
+  core::Time abstains_until_{};
 };
 
 }  // namespace election

@@ -434,6 +434,18 @@ TEST(Locks, ALeaseIsRenewedWhileItsHolderWorksAndExpiresAfterItsCrash) {
   EXPECT_TRUE(run.is_healthy());
 }
 
+TEST(Locks, AreGrantedByTheOthersWhileARestartedServerWaitsOutItsLeases) {
+  SystemRun run(users("rate = 20", "app") +
+                group("app", "service", 1, R"(on.go = ["locks.acquire {id}"])") +
+                group("locks", "lease-elector", 3, "settings = { lease = '10s' }"));
+  run.run_for(12s);
+  const std::vector<std::string> servers = run.nodes_of("locks");
+  run.apply("delay " + servers[2] + " 10ms");  // So the restarted one is not the last to answer.
+  run.apply("crash " + servers[0]);
+  run.apply("restart " + servers[0]);
+  EXPECT_TRUE(run.serves());
+}
+
 TEST(Locks, AClockThatJumpsLetsTwoHoldALeaseButNeverWithTheSameToken) {
   SystemRun run(
       group("jobs", "service", 2,
