@@ -197,6 +197,7 @@ void Users::begin(Step& step, std::size_t slot, clients::KvOperation wants) {
   if (!session.intent.theft) step.count(kAsked);
   if (settings_.secret_values && is_write(session.wants.function))
     step.report_secret("card number", session.wants.value);
+  session.process = std::exchange(idle_processes_[user_of(session, slot)], 0);
   if (session.process == 0) session.process = new_number(step);
   session.operation = new_number(step);
   const auto known = newest_versions_.find(session.wants.key);
@@ -286,8 +287,9 @@ void Users::finish(Step& step, std::size_t slot, const Reply& reply, std::string
   if (reply.status == Status::unauthenticated) on_token_refused(step, slot, completion);
   // To turn a thief away is the right answer, and no user's failure.
   if (session.intent.theft && is_denied(reply.status)) completion.declined = true;
-  // The request may still take effect at any time, so its process must not make another.
-  if (completion.outcome == core::Outcome::unknown) session.process = 0;
+  // A request that may still take effect at any time is the last one of its process.
+  if (completion.outcome != core::Outcome::unknown)
+    idle_processes_[user_of(session, slot)] = session.process;
   step.complete(std::move(completion));
   if (function == Function::find && session.wants.key.empty() && reply.status == Status::ok)
     step.log("found " + std::to_string(core::split_words(reply.value).size()) + " rows with " +

@@ -138,7 +138,7 @@ class Users {
   };
   // It has at most one open request. The first `sessions` make up the closed loop.
   struct Session {
-    std::uint64_t process = 0;     // In the history. 0: no request yet.
+    std::uint64_t process = 0;     // In the history.
     std::uint64_t operation = 0;   // The unique number of the last request,
     clients::KvOperation wants{};  // and what that asked for.
     Intent intent{};
@@ -207,8 +207,10 @@ class Users {
   std::optional<std::pair<std::size_t, Reply>> local_answer_;
   std::map<std::string, std::uint64_t> newest_versions_;  // The newest version seen for each key.
   clients::RecentMap<std::uint64_t, interfaces::SessionToken> session_tokens_;  // By user.
+  // By user: the process that makes its next request, or 0 for a new one. The history promises a session
+  // only within a process, so two users never share one.
+  clients::RecentMap<std::uint64_t, std::uint64_t> idle_processes_;
   Insides counts_;
-  // One bit per recently finished request, and their count.
   core::Time last_success_{};
   std::optional<core::Time> outage_began_;
   core::Duration longest_outage_{};

@@ -340,6 +340,20 @@ TEST(StoreLibraries, ATokenDoesNotCoverTheWritesOfOtherUsers) {
   EXPECT_FALSE(run.is_linearizable());
 }
 
+TEST(StoreLibraries, EachUserOfAnOpenLoopHasItsOwnSessionInTheHistory) {
+  const auto read_your_writes = [](const std::string& session) {
+    SystemRun run(users("rate = 200, users = 5, keys.count = 2, mix.reads = 0.5") +
+                  store("replica", R"(settings = { apply_cost = "5ms" })") +
+                  connection("users", "read_from = 'replicas', session = '" + session + "'"));
+    EXPECT_TRUE(run.is_healthy());
+    return check::check_promise(run.stats.history(), check::Promise::read_your_writes,
+                                check::Model::kv)
+        .answer;
+  };
+  EXPECT_EQ(read_your_writes("token"), check::Verdict::Answer::kept);
+  EXPECT_EQ(read_your_writes("none"), check::Verdict::Answer::broken);
+}
+
 TEST(StoreLibraries, AnAbortedTransactionReachesTheCallerButAStatementIsRetried) {
   const auto health = [](const std::string& mix) {
     SystemRun run(users("rate = 200, keys.count = 2, mix.reads = 0, " + mix) +

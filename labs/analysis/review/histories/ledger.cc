@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "labs/analysis/review/histories/transactions.h"
+#include "labs/analysis/review/runs/workload.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/audit.h"
@@ -93,12 +94,14 @@ void Ledger::on_event(const record::Event& event, core::BytesView body) {
   access.result = core::decode<core::Completion>(body);
   access.ended = event.at;
   access.last_event = event.id;
-  if (access.result.outcome == core::Outcome::unknown && is_in_session(access.call))
+  if (access.result.outcome == core::Outcome::unknown && is_in_session(access.call) &&
+      offered_rate(group_of(experiment_.system(), event.node)) <= 0)
     interrupted_[event.node].push_back(std::exchange(access.call.process, access.call.id));
 }
 
 // After a request with an unknown outcome, a user goes on as a new process, yet still expects to see
-// its earlier writes. Users think equally long, so they come back in the order in which they gave up.
+// its earlier writes. Users of a closed loop think equally long, so they come back in the order in which
+// they gave up.
 void Ledger::continue_session(Access& access) {
   if (!is_in_session(access.call)) return;
   std::deque<std::uint64_t>& waiting = interrupted_[access.node];
