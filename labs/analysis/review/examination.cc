@@ -17,14 +17,7 @@ void add_lost_messages(Trial& trial) {
 }
 
 std::vector<Fault> faults_to_try(const Baseline& start, FaultType type) {
-  const Design& design = start.design;
-  std::vector<Fault> faults = distinct_faults(start.warm->world(), type, start.calm.outcome);
-  // A cache comes back empty, so its restart does more harm than its absence. That of another kind may
-  // too, which the manual lists as a limit.
-  if (type == FaultType::restart && design.requirements.survival->disaster != Disaster::restart)
-    std::erase_if(faults,
-                  [&](const Fault& fault) { return !is_cache(*design.system.find(fault.target)); });
-  return faults;
+  return distinct_faults(start.warm->world(), type, start.calm.outcome);
 }
 
 // Among trials with the same title, the verdict and the table quote the first.

@@ -18,9 +18,8 @@ std::vector<FaultType> faults_to_survive(const Design& design) {
   const Requirements::Survival& required = *design.requirements.survival;
   const Disaster disaster = required.disaster;
   if (disaster == Disaster::restart) return {FaultType::restart};
-  std::vector<FaultType> types{FaultType::node_dies};
-  if (std::ranges::any_of(design.system.groups, world::is_cache))
-    types.push_back(FaultType::restart);
+  // A node that comes back can do more harm than one that stays away, as an empty cache does.
+  std::vector<FaultType> types{FaultType::node_dies, FaultType::restart};
   if (disaster == Disaster::partition) {
     types.push_back(FaultType::partition);
     return types;
@@ -218,10 +217,9 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
   if (design.requirements.survival->may_lose_writes) return "";
-  const Outage outage = types.front() == FaultType::restart ? Outage::restart
-                        : types.back() == FaultType::node_dies || types.back() == FaultType::restart
-                            ? Outage::of_one_node
-                            : Outage::any;
+  const Outage outage = types.front() == FaultType::restart  ? Outage::restart
+                        : types.back() == FaultType::restart ? Outage::of_one_node
+                                                             : Outage::any;
   std::optional<BlindSpot> loss = loss_of_any_write(design.system, outage);
   if (!loss) loss = loss_of_write_quorum(design.system, *design.requirements.survival);
   return loss ? loss->clause + ". " + loss->advice : "";

@@ -403,7 +403,9 @@ TEST(Survival, SaysThatRequestsStaySlowUntilTheRepair) {
                       with_timeout("300ms")));
   const Report fast = quick_review(with_timeout("15ms"));
   EXPECT_FALSE(program::has(summary_of(fast), "miss the required latency"));
-  EXPECT_EQ(fast.faults.back().notice, "a fallback");
+  const auto death = std::ranges::find(fast.faults, "ads", &FaultResult::target);
+  ASSERT_EQ(death->type, FaultType::node_dies);
+  EXPECT_EQ(death->notice, "a fallback");
 }
 
 TEST(Weaknesses, IncludeMessagesThatComeTwiceWithoutAFault) {
