@@ -68,17 +68,18 @@ inline Design design_of(std::string_view system, const Entries& requirements,
 
 // From the folder designs/.
 inline Design design_in(const std::string& name) {
+  std::vector<std::filesystem::path> files;
   for (const auto& file : std::filesystem::recursive_directory_iterator(
            source_path("tests/labs/analysis/review/designs")))
-    if (file.path().filename() == name + ".md") {
-      Design design = read_design("known", program::text_of(file.path()));
-      // The other flaws must be found even where they would show only after the soak.
-      if (const auto folder = file.path().parent_path().filename();
-          folder != "soak" && folder != "sound" && folder != "chance")
-        design.assumptions.soak_events = 0;
-      return design;
-    }
-  throw std::invalid_argument("there is no design " + name);
+    if (file.path().filename() == name + ".md") files.push_back(file.path());
+  if (files.size() != 1)
+    throw std::invalid_argument(std::to_string(files.size()) + " designs are called " + name);
+  Design design = read_design("known", program::text_of(files[0]));
+  // The other flaws must be found even where they would show only after the soak.
+  if (const auto folder = files[0].parent_path().filename();
+      folder != "soak" && folder != "sound" && folder != "chance")
+    design.assumptions.soak_events = 0;
+  return design;
 }
 
 inline Report quick_review(const Design& design, bool tries_fixes = false) {
