@@ -513,9 +513,9 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
         "time."};
   if (const auto spot = untraced_handler(examination.usual().system, examination.usual().actions))
     return {"But " + spot->clause + ". " + spot->advice};
-  if (const auto spot = unusual_key(design.system, design.requirements.rules);
-      spot && (topic == Topic::consistency || topic == Topic::rules))
-    return {"But " + spot->clause + ". " + spot->advice};
+  if (topic == Topic::consistency || topic == Topic::rules)
+    if (const auto spot = unusual_key(design.system, design.requirements.rules))
+      return {"But " + spot->clause + ". " + spot->advice};
   // The run that shows such a bug may be one in thousands.
   for (const OwnSetting& own : own_settings(design.system))
     if (bool is_on = false; own.declared->flaw && core::parse(own.value, is_on) && is_on &&

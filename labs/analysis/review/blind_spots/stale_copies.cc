@@ -312,9 +312,9 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
     const auto is_off = [&](std::string_view setting) {
       core::Duration period{};
       core::parse(setting_of(*read.store, setting), period);
-      return !setting.empty() && period == core::Duration{} && number_of(*read.store, setting) == 0;
+      return period == core::Duration{} && number_of(*read.store, setting) == 0;
     };
-    if (std::ranges::all_of(repairs, is_off))
+    if (!repairs[0].empty() && std::ranges::all_of(repairs, is_off))
       return BlindSpot{read.store->name,
                        "nothing repairs a copy in " + wording::group(read.store->name) +
                            " that has missed a write",
