@@ -51,11 +51,11 @@ Amount amount_of(const DataUse& use) {
   return Amount(use.value + own + (has_one_result(use.action) ? "" : use.key));
 }
 
-void add_statement(const DataUse& use, const StoredKey& key, std::vector<Change>& changes) {
-  const auto known = std::ranges::find(changes, key, &Change::key);
-  Change& change = known != changes.end() ? *known : changes.emplace_back(Change{key});
+void add_statement(const DataUse& use, const StoredKey& key, std::vector<KeyChange>& changes) {
+  const auto known = std::ranges::find(changes, key, &KeyChange::key);
+  KeyChange& change = known != changes.end() ? *known : changes.emplace_back(KeyChange{key});
   const bool is_written = std::ranges::any_of(
-      changes, [&](const Change& other) { return other.writes() && other.key.overlaps(key); });
+      changes, [&](const KeyChange& other) { return other.writes() && other.key.overlaps(key); });
   if (use.reads()) {
     // What a transaction reads after its own write says nothing about the value before it.
     if (is_written) return;
@@ -76,9 +76,9 @@ void add_statement(const DataUse& use, const StoredKey& key, std::vector<Change>
 }
 
 // If two patterns of a transaction turn out to be the same key, then the order of their statements matters.
-void blur_overlapping_writes(std::vector<Change>& changes) {
-  for (Change& change : changes)
-    for (const Change& other : changes)
+void blur_overlapping_writes(std::vector<KeyChange>& changes) {
+  for (KeyChange& change : changes)
+    for (const KeyChange& other : changes)
       if (&other != &change && change.replacement && other.key.overlaps(change.key))
         change.replacement = kAnyValue;
 }
@@ -127,7 +127,7 @@ std::optional<double> Amount::number() const {
   return factors_.empty() ? 0 : factors_.at("");
 }
 
-std::optional<Amount> Change::difference() const {
+std::optional<Amount> KeyChange::difference() const {
   if (!replacement) return added;
   if (!expected) return std::nullopt;
   Amount total = added;
@@ -168,9 +168,9 @@ bool may_cover(const world::Rule& rule, const std::string& pattern) {
   return can_be_same_key(strings::to_lower(pattern), rule.prefix + "{item}");
 }
 
-std::vector<const Change*> changes_under(const world::Rule& rule, const AtomicStep& step) {
-  std::vector<const Change*> covered;
-  for (const Change& change : step.changes)
+std::vector<const KeyChange*> changes_under(const world::Rule& rule, const AtomicStep& step) {
+  std::vector<const KeyChange*> covered;
+  for (const KeyChange& change : step.changes)
     if (change.writes() && may_cover(rule, change.key.pattern)) covered.push_back(&change);
   return covered;
 }
@@ -189,7 +189,7 @@ bool has_one_result(const handlers::Action& action) {
                              [](const std::string& word) { return mentions(word, "{result}"); });
 }
 
-bool can_become(const Change& change, const std::string& value) {
+bool can_become(const KeyChange& change, const std::string& value) {
   if (!change.added.is_zero()) return !value.empty() && number_in(value);
   if (!change.replacement) return false;
   const std::string& written = *change.replacement;
@@ -203,8 +203,8 @@ std::string without_placeholders(std::string pattern, std::span<const std::strin
   return pattern;
 }
 
-const Change* mark_of(const AtomicStep& step) {
-  for (const Change& change : step.changes)
+const KeyChange* mark_of(const AtomicStep& step) {
+  for (const KeyChange& change : step.changes)
     if (change.expected == "" && change.writes() && !can_become(change, "") &&
         mentions(change.key.pattern, "{id}") &&
         !mentions(without_placeholders(change.key.pattern, kOfRequest), "{"))
@@ -212,15 +212,15 @@ const Change* mark_of(const AtomicStep& step) {
   return nullptr;
 }
 
-bool is_permanent(const AtomicSteps& steps, const Change& mark) {
+bool is_permanent(const AtomicSteps& steps, const KeyChange& mark) {
   for (const AtomicStep& step : steps)
-    for (const Change& change : step.changes)
+    for (const KeyChange& change : step.changes)
       if (change.key.overlaps(mark.key) && can_become(change, "")) return false;
   return true;
 }
 
 bool happens_at_most_once(const AtomicSteps& steps, const AtomicStep& step) {
-  const Change* const mark = mark_of(step);
+  const KeyChange* const mark = mark_of(step);
   return step.repeats.empty() || (mark != nullptr && is_permanent(steps, *mark));
 }
 

@@ -33,7 +33,7 @@ class Amount {
 };
 
 // What one step does to one key.
-struct Change {
+struct KeyChange {
   StoredKey key;
   // The step happens only if the key has had this value, or at least this number.
   std::optional<std::string> expected{};
@@ -49,7 +49,7 @@ struct Change {
 struct AtomicStep {
   DataUse use;              // The first of its statements.
   std::size_t request = 0;  // As in DataUse, but unique among all versions.
-  std::vector<Change> changes{};
+  std::vector<KeyChange> changes{};
   std::size_t checks = 0;  // The conditions that can end its handler.
   // The lengths of those beginnings of its path that can be repeated: by a retry, by a second delivery, or
   // by a fan-out. All that lies behind such a hop runs any number of times, and may stop anywhere.
@@ -73,9 +73,9 @@ using AtomicSteps = std::vector<AtomicStep>;
 AtomicSteps atomic_steps(const std::vector<const world::System*>& versions);
 
 bool may_cover(const world::Rule& rule, const std::string& pattern);
-std::vector<const Change*> changes_under(const world::Rule& rule, const AtomicStep& step);
+std::vector<const KeyChange*> changes_under(const world::Rule& rule, const AtomicStep& step);
 std::optional<double> number_in(const std::string& value);  // An empty one is 0.
-bool can_become(const Change& change, const std::string& value);
+bool can_become(const KeyChange& change, const std::string& value);
 // Whether `{result}` is that of its own handler. A caller may have passed another one as the request's value.
 bool has_one_result(const handlers::Action& action);
 
@@ -86,8 +86,8 @@ std::string without_placeholders(std::string pattern, std::span<const std::strin
 
 // A mark is a key with the request's `{id}` that a step creates, and that must not have existed. Unless
 // something deletes it again, the step then happens at most once for a request. Null if it has none.
-const Change* mark_of(const AtomicStep& step);
-bool is_permanent(const AtomicSteps& steps, const Change& mark);
+const KeyChange* mark_of(const AtomicStep& step);
+bool is_permanent(const AtomicSteps& steps, const KeyChange& mark);
 bool happens_at_most_once(const AtomicSteps& steps, const AtomicStep& step);
 
 }  // namespace review

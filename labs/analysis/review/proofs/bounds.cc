@@ -68,7 +68,7 @@ class BoundProof {
   void add_gains() {
     bool is_only_added_to = !mentions(without_placeholders(key_.pattern, placeholders_), "{");
     for (std::size_t i = 0; i < steps_.size(); ++i)
-      for (const Change& change : steps_[i].changes) {
+      for (const KeyChange& change : steps_[i].changes) {
         if (!change.writes() || !change.key.overlaps(key_)) continue;
         const bool is_same = change.key == key_;
         const std::optional<double> added =
@@ -86,7 +86,7 @@ class BoundProof {
   }
 
   // A key counts only from its first change. `gain` is what that adds to its initial value for free.
-  void note_writer(const AtomicStep& step, const Change& change, double gain) {
+  void note_writer(const AtomicStep& step, const KeyChange& change, double gain) {
     if (writer_ == nullptr || gain == 0) writer_ = &step;
     start_ = std::max(start_, direction_ * initial_extreme(step, change, direction_) + gain);
     // The users mean all cells together, unless each key has only one of them.
@@ -96,7 +96,7 @@ class BoundProof {
 
   bool has_one_cell(const StoredKey& key) const {
     for (const AtomicStep& step : steps_)
-      for (const Change& change : step.changes)
+      for (const KeyChange& change : step.changes)
         if (const std::string& routed = step.use.cell_key;
             change.key.overlaps(key) &&
             !(mentions(routed, "{") && mentions(change.key.pattern, routed)))
@@ -262,7 +262,7 @@ bool count_apart(const AtomicStep& one, const AtomicStep& other) {
 std::optional<BlindSpot> gap_in_bound(const AtomicSteps& steps, const world::Rule& rule) {
   std::set<StoredKey> keys;
   for (const AtomicStep& step : steps)
-    for (const Change* const change : changes_under(rule, step)) keys.insert(change->key);
+    for (const KeyChange* const change : changes_under(rule, step)) keys.insert(change->key);
   struct Count {
     StoredKey key;
     const AtomicStep* writer;

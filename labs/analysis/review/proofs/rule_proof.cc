@@ -22,7 +22,8 @@ bool can_be_overtaken(const AtomicStep& step) {
          use.store->kind->descriptor.operations.contains(core::Function::statements) &&
          (step.checks > 0 ||
           std::ranges::count(use.action.arguments, core::name_of(transactions::Op::change)) > 0) &&
-         std::ranges::any_of(step.changes, &Change::writes) && !isolates_transactions(*use.store);
+         std::ranges::any_of(step.changes, &KeyChange::writes) &&
+         !isolates_transactions(*use.store);
 }
 
 BlindSpot explain_overtaking(const DataUse& use) {
@@ -81,7 +82,7 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
                      "counts in " + wording::group(use.action.group) + ", where no rule is checked",
                      "Count in a store.");
   const auto is_up_to_handler = [&](const AtomicStep& step) {
-    return step.is_of_handler() && std::ranges::any_of(step.changes, [&](const Change& change) {
+    return step.is_of_handler() && std::ranges::any_of(step.changes, [&](const KeyChange& change) {
              return may_cover(rule, change.key.pattern);
            });
   };

@@ -9,19 +9,19 @@ namespace {
 struct Write {
   std::size_t index;  // Of its step.
   const AtomicStep& step;
-  const Change& change;
+  const KeyChange& change;
 };
 
 std::vector<Write> writes_to(const AtomicSteps& steps, const StoredKey& key) {
   std::vector<Write> writes;
   for (std::size_t i = 0; i < steps.size(); ++i)
-    for (const Change& change : steps[i].changes)
+    for (const KeyChange& change : steps[i].changes)
       if (change.writes() && change.key.overlaps(key)) writes.push_back({i, steps[i], change});
   return writes;
 }
 
 // An absent key has an empty one.
-std::vector<std::string> initial_values(const AtomicStep& step, const Change& change) {
+std::vector<std::string> initial_values(const AtomicStep& step, const KeyChange& change) {
   const world::Group& store = *step.use.store;
   const std::string& pattern = change.key.pattern;
   if (!mentions(pattern, "{")) return {initial_value(store, pattern).value_or("")};
@@ -111,7 +111,7 @@ std::vector<Stock> find_stocks(const AtomicSteps& steps) {
   std::map<StoredKey, const world::Group*> keys;
   std::set<std::pair<StoredKey, std::string>> expectations;
   for (const AtomicStep& step : steps)
-    for (const Change& change : step.changes) {
+    for (const KeyChange& change : step.changes) {
       if (change.writes()) keys.emplace(change.key, step.use.store);
       if (change.writes() && change.expected && !mentions(*change.expected, "{"))
         expectations.emplace(change.key, *change.expected);
@@ -130,14 +130,14 @@ std::vector<Stock> find_stocks(const AtomicSteps& steps) {
   return stocks;
 }
 
-double initial_extreme(const AtomicStep& step, const Change& change, double direction) {
+double initial_extreme(const AtomicStep& step, const KeyChange& change, double direction) {
   double furthest = -kCountless;
   for (const std::string& value : initial_values(step, change))
     furthest = std::max(furthest, direction * number_in(value).value_or(0));
   return direction * furthest;
 }
 
-std::optional<double> extreme_after(const AtomicStep& step, const Change& change,
+std::optional<double> extreme_after(const AtomicStep& step, const KeyChange& change,
                                     double direction) {
   std::optional<double> before;
   const handlers::Action& action = step.use.action;
@@ -152,7 +152,7 @@ std::optional<double> extreme_after(const AtomicStep& step, const Change& change
     before = change.required;
   }
   if (!before) return std::nullopt;
-  for (const Change& other : step.changes) {
+  for (const KeyChange& other : step.changes) {
     if (!other.key.overlaps(change.key)) continue;
     const std::optional<double> added = other.added.number();
     if (!added || (&other != &change && other.replacement)) return std::nullopt;

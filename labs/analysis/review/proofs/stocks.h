@@ -22,8 +22,9 @@ std::vector<Stock> find_stocks(const AtomicSteps& steps);
 
 // For these two, `direction` is 1 for the highest value and -1 for the lowest.
 // Of the keys that this step can mean by that change, before the run.
-double initial_extreme(const AtomicStep& step, const Change& change, double direction);
+double initial_extreme(const AtomicStep& step, const KeyChange& change, double direction);
 // Of that key after the step, whatever it was before. Nullopt if the step does not settle that.
-std::optional<double> extreme_after(const AtomicStep& step, const Change& change, double direction);
+std::optional<double> extreme_after(const AtomicStep& step, const KeyChange& change,
+                                    double direction);
 
 }  // namespace review

@@ -7,13 +7,13 @@ namespace review {
 namespace {
 
 // Such as `put paid:{id} 1`. A second attempt changes nothing.
-bool is_own_row(const AtomicSteps& steps, const AtomicStep& step, const Change& change) {
+bool is_own_row(const AtomicSteps& steps, const AtomicStep& step, const KeyChange& change) {
   const std::string& pattern = change.key.pattern;
   if (!change.replacement || !mentions(pattern, "{id}") ||
       mentions(without_placeholders(pattern + *change.replacement, kOfRequest), "{"))
     return false;
   for (const AtomicStep& other : steps)
-    for (const Change& rival : other.changes)
+    for (const KeyChange& rival : other.changes)
       if (&rival != &change && rival.writes() && rival.key.overlaps(change.key) &&
           (other.request == step.request || !mentions(rival.key.pattern, "{id}")))
         return false;
@@ -22,7 +22,7 @@ bool is_own_row(const AtomicSteps& steps, const AtomicStep& step, const Change& 
 
 // The only check that a message may fail is that of its own mark, since its work is then done.
 bool can_decline(const AtomicSteps& steps, const AtomicStep& step) {
-  const Change* const mark = mark_of(step);
+  const KeyChange* const mark = mark_of(step);
   return step.checks > (mark != nullptr && is_own_row(steps, step, *mark));
 }
 
@@ -53,7 +53,7 @@ const AtomicStep* update_before(const AtomicSteps& steps, const AtomicStep& mess
   for (const AtomicStep& step : steps)
     if (step.use.path.size() == path.size() && step.shared_hops(message) + 1 == path.size() &&
         step.request == message.request && step.use.path.back().step + 1 == path.back().step &&
-        std::ranges::any_of(step.changes, &Change::writes))
+        std::ranges::any_of(step.changes, &KeyChange::writes))
       return &step;
   return nullptr;
 }
@@ -62,7 +62,7 @@ const AtomicStep* update_before(const AtomicSteps& steps, const AtomicStep& mess
 bool follows_a_delete(const AtomicSteps& steps, const AtomicStep& message) {
   const AtomicStep* const update =
       message.use.action.via == handlers::kOutbox ? update_before(steps, message) : nullptr;
-  return update != nullptr && std::ranges::all_of(update->changes, [](const Change& change) {
+  return update != nullptr && std::ranges::all_of(update->changes, [](const KeyChange& change) {
            return !change.writes() || change.replacement == "";
          });
 }
@@ -110,13 +110,14 @@ BlindSpot explain_omission(const AtomicSteps& steps, const AtomicStep& step) {
       "Remove the conditions and fallbacks on the way to that step.");
 }
 
-BlindSpot explain_repetition(const AtomicStep& step, const Change& change) {
+BlindSpot explain_repetition(const AtomicStep& step, const KeyChange& change) {
   if (mark_of(step) != nullptr)
     return spot_at(step.use,
                    "relies on a mark that another step may delete before its request comes again",
                    "Keep the marks.");
-  if (std::ranges::any_of(step.changes,
-                          [](const Change& own) { return mentions(own.key.pattern, kIdOfChange); }))
+  if (std::ranges::any_of(step.changes, [](const KeyChange& own) {
+        return mentions(own.key.pattern, kIdOfChange);
+      }))
     return spot_at(step.use,
                    "relies on `{id}`, which is new each time that a change feed repeats a change",
                    "Publish a message `via outbox` instead.");
@@ -129,7 +130,7 @@ BlindSpot explain_repetition(const AtomicStep& step, const Change& change) {
 // What one step adds to the keys of a rule, once for each request.
 struct Contribution {
   const AtomicStep* step = nullptr;
-  const Change* change = nullptr;  // The first of them.
+  const KeyChange* change = nullptr;  // The first of them.
   Amount amount{};
   bool is_idempotent = true;
 };
@@ -139,7 +140,7 @@ std::optional<BlindSpot> find_contributions(const AtomicSteps& steps, const worl
                                             std::vector<Contribution>& all) {
   for (const AtomicStep& step : steps) {
     Contribution own{.step = &step};
-    for (const Change* const change : changes_under(rule, step)) {
+    for (const KeyChange* const change : changes_under(rule, step)) {
       const std::string name = wording::group(change->key.pattern);
       const std::string pattern = strings::to_lower(change->key.pattern);
       if (!strings::replace_all(pattern, "{key}", "k{key}").starts_with(rule.prefix) ||
@@ -147,7 +148,7 @@ std::optional<BlindSpot> find_contributions(const AtomicSteps& steps, const worl
         return spot_at(step.use,
                        "changes " + name + ", which is not always the key that the rule counts",
                        "Use the same keys in the handler and in the rule.");
-      Change row = *change;
+      KeyChange row = *change;
       if (is_own_row(steps, step, *change)) row.expected = "";
       else own.is_idempotent = false;
       if (!row.difference())
