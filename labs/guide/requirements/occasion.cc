@@ -61,6 +61,31 @@ void refuse_relation(const Phrase& phrase) {
   if (is_unclear) phrase.refuse("say how long the peak lasts, as in \"for 8 hours a day\"");
 }
 
+// They name a time without telling how long it is.
+constexpr std::string_view kOtherWords =
+    "the|a|an|our|its|at|on|in|of|during|when|after|before|around|and|plus|or|every|early|late|"
+    "first|last|next|big|major|live|new|busy|busiest|peak|peaks|worst|full|half|quarter|top|start|"
+    "beginning|end|hour|hours|hourly|minute|time|times|period|periods|midnight|midday|dawn|month|"
+    "months|monthly|weeks|weekly|year|year's|years|yearly|eve|summer|winter|spring|autumn|fall|"
+    "seasons|holiday|black|cyber|christmas|xmas|easter|thanksgiving|flash|sale|sales|launch|"
+    "launches|product launch|release|releases|premiere|campaign|campaigns|marketing|promotion|"
+    "promotions|event|events|match|matches|game|games|final|finals|kickoff|concert|concerts|show|"
+    "shows|broadcast|broadcasts|breaking|news|election|elections|exam|exams|deadline|deadlines|"
+    "shift|change|changes|opening|open|opens|closing|close|closes|starts|begins|ends|tickets go|"
+    "go on sale|ticket sale|ticket sales|spike|spikes|burst|bursts|surge|surges|traffic|load";
+
+// Any other word may name a place, a key or a kind of request. To skip it would spread a peak evenly
+// that falls on one part of the system.
+bool skip_word_of_time(Phrase& phrase) {
+  if (!Phrase(phrase).skip_word_of_remark()) return false;
+  const auto is_next = [&](const auto& entry) { return phrase.has_next(std::get<0>(entry)); };
+  if (!phrase.has_next(kOtherWords) && std::ranges::none_of(kDaysAndHours, is_next))
+    phrase.refuse("\"" + Phrase(phrase).name() +
+                  "\" does not say when the peak comes. A peak has the usual requests, keys and "
+                  "regions, so give those to the users");
+  return phrase.skip_word_of_remark();
+}
+
 // Adds up the words of an occasion. Days and hours narrow each other, as in `Friday evenings`. An `and`
 // goes on with a list of weekdays or of hours, and otherwise begins another occasion: `evenings and weekends`.
 class WeeklyHours {
@@ -115,7 +140,7 @@ Occasion parse_occasion(Phrase& phrase) {
       if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, days, hours] : kDaysAndHours)
       if (phrase.has_next(words)) week.add(days == 0 ? Word::hours : Word::other, days, hours);
-  } while (phrase.skip_word_of_remark());
+  } while (skip_word_of_time(phrase));
   if (!week.total() && hourly == 0 && !recurs) return {};
   const Occasion whole = week.total().value_or(Occasion{7, 24});
   if (hourly == 0) return whole;
