@@ -40,7 +40,9 @@ class RetryBudget {
         core::Setting{"share", "0", "1000", "percent", "Retries allowed per 100 requests."},
         core::Setting{"min_retries", "0", "1000000", "/s",
                       "Extra retries allowed per second, for low-traffic callers."},
-        core::Setting{"window", "10ms", "1h", "", "Time window for counting requests and retries."},
+        // The extra retries of a whole window are there from the start.
+        core::as_reserve(core::Setting{"window", "10ms", "1h", "",
+                                       "Time window for counting requests and retries."}),
         core::as_reserve(
             core::Setting{"tokens", "1", "1000", "tokens",
                           "Maximum tokens; a retry requires half of them to be left."}),

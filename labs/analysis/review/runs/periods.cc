@@ -17,6 +17,13 @@ core::Duration duration_of(const world::Group& group, std::string_view setting) 
   return length;
 }
 
+// A long time that a design has set, although it is not declared as a period.
+bool may_hold_back(const OwnSetting& own) {
+  return own.declared->late_effect == core::LateEffect::none && !is_users(*own.group) &&
+         own.time() > std::max<core::Duration>(own.default_time(), std::chrono::seconds(10)) &&
+         own.time() <= std::chrono::hours(1);
+}
+
 std::vector<Period> lifetimes_in(const world::Group& group) {
   std::vector<Period> periods;
   for (const core::SettingInfo& setting : group.kind->settings) {
@@ -29,13 +36,9 @@ std::vector<Period> lifetimes_in(const world::Group& group) {
     if (setting.late_effect == core::LateEffect::period && !is_unused && !is_long_retention)
       periods.push_back({group.name, setting.name, duration_of(group, setting.name)});
   }
-  // Any other long time that a design has set may hold something back too.
   const world::System alone{.groups = {group}};
-  for (const OwnSetting& own : own_settings(alone, core::LateEffect::none))
-    if (!is_users(group) &&
-        own.time() > std::max<core::Duration>(own.default_time(), std::chrono::seconds(10)) &&
-        own.time() <= std::chrono::hours(1))
-      periods.push_back({group.name, own.name, own.time()});
+  for (const OwnSetting& own : own_settings(alone))
+    if (may_hold_back(own)) periods.push_back({group.name, own.name, own.time()});
   for (const auto& [name, text] : group.settings)
     if (routes::Route route;
         name.starts_with(routes::kSettingPrefix) && parse_route(text, route).empty())
@@ -85,6 +88,10 @@ core::Duration common_period(const std::vector<Period>& timers, core::Duration l
 // Within a group, one time may begin when another ends, as that for serving a stale value does.
 Period horizon_of(const world::System& system) {
   std::vector<Period> horizons = awaited_timers(system);
+  for (const OwnSetting& own : own_settings(system))
+    if (own.callee != nullptr &&
+        (own.declared->late_effect == core::LateEffect::period || may_hold_back(own)))
+      horizons.push_back({own.group->name, own.name, own.time()});
   for (const world::Group& group : system.groups) {
     const std::vector<Period> lifetimes = lifetimes_in(group);
     if (lifetimes.empty()) continue;

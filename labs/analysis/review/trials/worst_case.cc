@@ -146,17 +146,25 @@ bool has_conflicting_settings(const Design& design, const world::System& system)
   return true;
 }
 
-// A few times the default still absorb the bursts that come by chance.
+// A few times the default still absorb the bursts that come by chance. Empty if it has no more than that.
+std::string shallow_value(const OwnSetting& reserve) {
+  constexpr int kShallow = 3;
+  if (const core::Duration time = kShallow * reserve.default_time(); time > core::Duration{})
+    return reserve.time() > time ? core::text(time) : "";
+  double own = 0, usual = 0;
+  core::parse(reserve.declared->initial, usual);
+  // By default, it has no limit at all.
+  if (usual == 0 || (core::parse(reserve.value, own) && own <= kShallow * usual)) return "";
+  return std::to_string(std::lround(kShallow * usual));
+}
+
 std::string spend_reserves(const Design& design, world::System& system) {
-  constexpr double kShallow = 3;
   std::vector<std::string> names;
   for (const OwnSetting& setting : own_settings(system, core::LateEffect::reserve)) {
-    double own = 0, usual = 0;
-    core::parse(setting.declared->initial, usual);
-    // By default, it has no limit at all.
-    if (usual == 0 || (core::parse(setting.value, own) && own <= kShallow * usual)) continue;
+    const std::string shallow = shallow_value(setting);
+    if (shallow.empty()) continue;
     world::Group& group = system.groups[setting.group - system.groups.data()];
-    change_settings(group, {{setting.name, std::to_string(std::lround(kShallow * usual))}});
+    change_settings(group, {{setting.name, shallow}});
     if (has_conflicting_settings(design, system))
       change_settings(group, {{setting.name, setting.value}});
     else names.push_back(wording::group(setting.full_name()));
