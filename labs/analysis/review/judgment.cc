@@ -36,4 +36,13 @@ Judgment missed_for(const BlindSpot& spot, Weakness::Type type, const Evidence& 
                     core::text(type), 1);
 }
 
+Cause overload_at(Examination& examination, const LoadResult& load) {
+  Cause cause = diagnose_overload(load);
+  const LoadPoint& usual = examination.usual().point;
+  if (usual.holds && usual.busiest == cause.weakness.group &&
+      cause.weakness.type != Weakness::Type::backlog)
+    cause.growth = std::max(1.3, usual.utilization * load.point.rate / usual.rate / 0.7);
+  return cause;
+}
+
 }  // namespace review

@@ -22,4 +22,7 @@ Judgment missed_for(const BlindSpot& spot, Weakness::Type type, const Evidence& 
 // No fault is tried, and no remedy: that for the load comes first.
 Judgment judge_without_baseline(Examination& examination);
 
+// A saturated node does not show how much more it needs, but the same node under less load does.
+Cause overload_at(Examination& examination, const LoadResult& load);
+
 }  // namespace review

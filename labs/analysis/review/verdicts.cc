@@ -9,6 +9,7 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
+#include "labs/analysis/review/freshness.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/premises.h"
@@ -25,16 +26,6 @@
 
 namespace review {
 namespace {
-
-// A saturated node does not show how much more it needs, but the same node under less load does.
-Cause overload_at(Examination& examination, const LoadResult& load) {
-  Cause cause = diagnose_overload(load);
-  const LoadPoint& usual = examination.usual().point;
-  if (usual.holds && usual.busiest == cause.weakness.group &&
-      cause.weakness.type != Weakness::Type::backlog)
-    cause.growth = std::max(1.3, usual.utilization * load.point.rate / usual.rate / 0.7);
-  return cause;
-}
 
 Judgment judge_load(Examination& examination) {
   if (const Causes full = diagnose_data(examination.design()); !full.empty())
@@ -430,38 +421,6 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                 "calls directly.";
   const std::string doubt = spot ? " Also, " + spot->clause + ". " + spot->advice : "";
   return {.verdict = verdict_of(Status::not_measured, "", gap + doubt, found.run)};
-}
-
-const LoadResult& run_with_longest_lag(Examination& examination, const std::string& subscriber) {
-  if (!examination.peak().point.holds) return examination.peak();
-  std::vector runs{&examination.peak(), &examination.usual()};
-  for (const Soak& soak : examination.soaks()) runs.push_back(&soak.load);
-  return *std::ranges::max(runs, {}, [&](const LoadResult* run) {
-    return run->lags.contains(subscriber) ? run->lags.at(subscriber) : core::Duration::min();
-  });
-}
-
-Judgment judge_lag(Examination& examination, const std::string& subscriber, core::Duration limit) {
-  const LoadResult& load = run_with_longest_lag(examination, subscriber);
-  const Evidence& run = load.point.load_run;
-  if (!load.point.holds) return missed_for({overload_at(examination, load)}, "overloaded", kFarOff);
-  for (const world::Group& candidate : load.system.groups) {
-    const std::string& group = candidate.name;
-    if (strings::to_lower(group) != subscriber || !load.lags.contains(subscriber)) continue;
-    const core::Duration lag = load.lags.at(subscriber);
-    const std::string sentence = load.occasion + ", " + wording::group(group) + " is up to " +
-                                 wording::time(lag) + " behind.";
-    const char* const scope = load.point.rate < 0.99 * examination.peak().point.rate
-                                  ? " It is no worse at the peak."
-                                  : "";
-    if (lag <= limit) return {.verdict = verdict_of(Status::met, "kept", sentence + scope, run)};
-    return missed_for({{.weakness = {Weakness::Type::backlog, group, sentence, run}}},
-                      wording::time(lag) + " behind", seconds(lag));
-  }
-  return {.verdict = verdict_of(
-              Status::not_measured, "",
-              "No group " + wording::group(subscriber) + " gets any messages. Name a subscriber.",
-              run)};
 }
 
 Judgment judge_rules(Examination& examination) {
