@@ -411,6 +411,21 @@ std::optional<BlindSpot> late_write_before_check(const world::System& system,
   return std::nullopt;
 }
 
+std::optional<BlindSpot> fallback_around_read(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses) {
+    const auto hop = std::ranges::find(read.path, true, &Hop::has_fallback);
+    if (hop != read.path.end() && read.is_answer && !read.is_volatile() &&
+        reads_changing_key(uses, read))
+      return BlindSpot{hop->caller->name,
+                       wording::group(hop->caller->name) + " makes up an answer if " +
+                           wording::group(hop->callee->name) + " fails",
+                       "Remove that fallback, or ask for eventual consistency."};
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> moved_key(const world::System& system, Consistency required) {
   if (required == Consistency::eventual) return std::nullopt;
   const DataUses uses = trace_data(system);

@@ -47,4 +47,7 @@ std::optional<BlindSpot> moved_key(const world::System& system, Consistency requ
 // read can show that a write was late or lost.
 std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistency required);
 
+// However many calls lie between the two, the user then gets that fallback in place of what was written.
+std::optional<BlindSpot> fallback_around_read(const world::System& system, Consistency required);
+
 }  // namespace review

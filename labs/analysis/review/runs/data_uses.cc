@@ -241,7 +241,8 @@ class DataTracer {
                           .callee = own.store,
                           .request = visit.request,
                           .is_awaited = call.is_awaited,
-                          .is_optional = call.share < 1 || call.is_cached || call.action.fallback});
+                          .is_optional = call.share < 1 || call.is_cached || call.action.fallback,
+                          .has_fallback = call.action.fallback.has_value()});
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
         std::tie(own.function, own.is_of_feed) = std::pair(Function::send, true);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
@@ -264,6 +265,7 @@ class DataTracer {
          .is_of_handler = true,
          .is_awaited = !is_undo && action.via != handlers::kOutbox,
          .is_optional = is_undo || action.each || action.is_conditional() || action.fallback,
+         .has_fallback = action.fallback.has_value(),
          .is_manifold = is_undo || action.fans_out()});
     const Function received = flow.function == Function::send ? Function::put : flow.function;
     const std::vector<KeyOperation> operations = operations_of(action, callee, received);

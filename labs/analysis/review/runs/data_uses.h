@@ -20,6 +20,7 @@ struct Hop {
   bool is_of_handler = false;  // Otherwise the caller only passes the request on.
   bool is_awaited = true;      // The next step waits for it.
   bool is_optional = false;    // The next step may run without it.
+  bool has_fallback = false;   // If it fails, its caller goes on with a value of its own.
   bool is_manifold = false;    // It is a fan-out or an undo, and so it may run any number of times.
 };
 

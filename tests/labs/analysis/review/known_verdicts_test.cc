@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"list-falls-back", "", "makes up an answer"},
     {"lag-behind-a-poller", "", "for `poller`"},
     {"retry-budget-of-an-hour", "", "`api.to.rates.budget.window`"},
     {"most-share-one-quota", "", "reach its limit"},
