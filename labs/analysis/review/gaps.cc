@@ -246,6 +246,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
     return "But the longest draws of " + wording::group(time) +
            " are too rare for these runs, and long enough to matter. Make them more common and "
            "shorter.";
+  if (const auto spot = read_beyond_history(design.system))
+    return "But " + spot->clause + ". " + spot->advice;
   if (std::string gap = gap_in_sessions(design, load); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;

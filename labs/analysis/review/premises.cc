@@ -1,9 +1,12 @@
 #include "labs/analysis/review/premises.h"
 
+#include "labs/analysis/review/proofs/atomic_steps.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
+#include "mechanisms/interfaces/store/scan.h"
 
 namespace review {
 namespace {
@@ -56,6 +59,30 @@ std::string premise_of_peak(const Design& design) {
 std::string premise_of_peak_length(const Requirements& required) {
   return " The peaks of a week are taken to add up to " +
          wording::time(from_seconds(required.peak_seconds)) + ".";
+}
+
+std::string premise_of_bound(const world::System& system, const world::Rule& rule) {
+  const auto has_many_keys = [&](const DataUse& use) {
+    return use.writes() && mentions(use.key, "{") && may_cover(rule, use.key);
+  };
+  return rule.type == world::Rule::Type::at_most &&
+                 std::ranges::any_of(trace_data(system), has_many_keys)
+             ? " That is for each key by itself, and not for their sum."
+             : "";
+}
+
+std::string premise_of_scans(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& scan : uses)
+    for (const DataUse& write : uses)
+      if (scan.is_answer && scan.function == core::Function::scan && write.writes() &&
+          write.meets(scan) &&
+          variants_of(write.key, *write.origin) >
+              clients::kMaxScanRows * variants_of(scan.key, *scan.origin))
+        return " A scan of " + wording::group(scan.key) + " answers with only its first " +
+               strings::format_integer(clients::kMaxScanRows, "key") +
+               ", so users do not see later ones.";
+  return "";
 }
 
 std::string premises_of_load(Examination& examination) {

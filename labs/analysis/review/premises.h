@@ -7,5 +7,7 @@ namespace review {
 // What a load that is met takes for granted, as sentences that each begin with a space.
 std::string premises_of_load(Examination& examination);
 std::string premise_of_peak_length(const Requirements& required);
+std::string premise_of_bound(const world::System& system, const world::Rule& rule);
+std::string premise_of_scans(const world::System& system);
 
 }  // namespace review

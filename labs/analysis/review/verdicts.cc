@@ -292,7 +292,7 @@ std::string scope_of_consistency(const Design& design, std::size_t runs) {
       design.requirements.consistency == Consistency::eventual && !ttls.empty())
     scope += " A value in " + wording::group(ttls.back().group) + " may be stale for " +
              wording::time(ttls.back().length) + ".";
-  return scope;
+  return scope + premise_of_scans(design.system);
 }
 
 // Users who contend soon overwrite a lost write, and so a search may miss what a plain read back shows.
@@ -407,11 +407,12 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                                       ". " + spot->advice,
                                   found.run)};
   if (is_exercised)
-    return {.verdict = verdict_of(Status::met, "kept",
-                                  "The rule \"" + rule.text() + "\" holds in " +
-                                      strings::format_integer(found.runs, "run") +
-                                      " with random faults." + found.sentence,
-                                  found.run)};
+    return {.verdict =
+                verdict_of(Status::met, "kept",
+                           "The rule \"" + rule.text() + "\" holds in " +
+                               strings::format_integer(found.runs, "run") + " with random faults." +
+                               found.sentence + premise_of_bound(design.system, rule),
+                           found.run)};
   const std::string gap =
       !rule.needs_final_values()
           ? "Not all values of " + keys + " came near " + std::to_string(rule.amount) +

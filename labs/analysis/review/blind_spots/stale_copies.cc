@@ -99,10 +99,7 @@ bool reads_changing_key(const DataUses& uses, const DataUse& read) {
 
 // A time that is counted back from now moves on, so such reads converge.
 bool reads_the_past(const DataUse& read, Consistency required) {
-  const std::vector<std::string>& words = read.action.arguments;
-  return read.is_in_transaction() && words.size() > 1 &&
-         words[0] == core::name_of(transactions::Op::as_of) &&
-         (required > Consistency::eventual || !words[1].starts_with('-'));
+  return read.as_of() && (required > Consistency::eventual || read.as_of() >= core::Duration{});
 }
 
 // A request that is only passed on keeps its number, by which some stores know a second attempt.

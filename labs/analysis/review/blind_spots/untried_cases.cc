@@ -97,6 +97,22 @@ std::optional<BlindSpot> untraced_handler(const world::System& system, const Act
   return std::nullopt;
 }
 
+std::optional<BlindSpot> read_beyond_history(const world::System& system) {
+  for (const DataUse& read : trace_possible_data(system)) {
+    const std::optional<core::Duration> when = read.as_of();
+    if (!when || read.store == nullptr) continue;
+    const std::string setting(read.store->kind->descriptor.data.history);
+    if (core::Duration kept{}; core::parse(setting_of(*read.store, setting), kept) &&
+                               (*when >= core::Duration{} || -*when >= kept))
+      return spot_at(read,
+                     "reads versions that " + wording::group(read.store->name) + " drops after " +
+                         wording::time(kept),
+                     "Read less far back from now, or raise " +
+                         wording::group(read.store->name + "." + setting) + ".");
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> untried_timeout(const world::System& system) {
   for (const OwnSetting& own : own_settings(system)) {
     const bool is_of_store = own.callee == nullptr && own.group->kind->has_local_store &&

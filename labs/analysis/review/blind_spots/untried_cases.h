@@ -19,6 +19,9 @@ std::optional<BlindSpot> closed_check(const world::System& system, const ActionC
 std::optional<BlindSpot> unusual_key(const world::System& system,
                                      const std::vector<world::Rule>& rules);
 
+// A young store has collected nothing yet, so it still answers such a read.
+std::optional<BlindSpot> read_beyond_history(const world::System& system);
+
 // Every proof and every doubt rests on the graph of calls. A run that leaves it shows that they are incomplete.
 std::optional<BlindSpot> untraced_handler(const world::System& system, const ActionCounts& counts);
 

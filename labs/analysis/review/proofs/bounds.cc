@@ -257,6 +257,24 @@ bool count_apart(const AtomicStep& one, const AtomicStep& other) {
   return one.request != other.request || (is_chosen(one) && is_chosen(other));
 }
 
+// Such a bound holds whatever happens. Its author more likely means the number of those rows.
+std::optional<BlindSpot> rows_that_count_nothing(const AtomicSteps& steps,
+                                                 const world::Rule& rule) {
+  std::optional<BlindSpot> spot;
+  for (const AtomicStep& step : steps)
+    for (const KeyChange* const change : changes_under(rule, step)) {
+      if (!change->added.is_zero() || mentions(change->replacement.value_or(""), "{"))
+        return std::nullopt;
+      if (change->replacement && mentions(change->key.pattern, "{"))
+        spot =
+            spot_at(step.use,
+                    "only sets " + wording::group(change->key.pattern) +
+                        " to a constant, and the rule does not limit how many such keys there are",
+                    "Count them in one key, in the same transaction.");
+    }
+  return spot;
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_bound(const AtomicSteps& steps, const world::Rule& rule) {
@@ -290,7 +308,8 @@ std::optional<BlindSpot> gap_in_bound(const AtomicSteps& steps, const world::Rul
                      "Count it in one store, or give each its share.");
     counts.push_back({key, &proof.writer(), proof.extreme()});
   }
-  return std::nullopt;
+  return rule.type == world::Rule::Type::at_most ? rows_that_count_nothing(steps, rule)
+                                                 : std::nullopt;
 }
 
 }  // namespace review

@@ -425,6 +425,16 @@ bool DataUse::leaves_out(const DataUse& write) const {
          strings::replace_all(outline, "#", std::max(last, nines)) >= range[1];
 }
 
+std::optional<core::Duration> DataUse::as_of() const {
+  const std::vector<std::string>& words = action.arguments;
+  if (!is_in_transaction() || words.size() < 2 ||
+      words[0] != core::name_of(transactions::Op::as_of))
+    return std::nullopt;
+  core::Duration when{};  // One with a placeholder may be any moment.
+  core::parse(words[1], when);
+  return when;
+}
+
 double DataUse::amount() const {
   double number = 0;
   return function == Function::add && core::parse(value, number) ? number : 1;

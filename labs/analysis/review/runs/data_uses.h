@@ -104,7 +104,9 @@ struct DataUse {
   bool meets(const DataUse& other) const;  // Both can touch the same key.
   bool leaves_out(
       const DataUse& write) const;  // It scans a fixed range, and that can write beyond it.
-  double amount() const;            // What it adds to a counter, or else 1.
+  // The moment that its transaction reads at. A negative one is counted back from now.
+  std::optional<core::Duration> as_of() const;
+  double amount() const;  // What it adds to a counter, or else 1.
 };
 using DataUses = std::vector<DataUse>;
 

@@ -4,6 +4,7 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
+#include "labs/analysis/review/premises.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -378,6 +379,41 @@ TEST(StepOrder, AWriteMustNotBeBuiltOnACachedValue) {
   EXPECT_TRUE(program::has(
       loss_between_steps("db.get {key} via cache; db.put {key} {result}+{value} via cache"),
       "has not come from the store"));
+}
+
+world::System with_store(const std::string& handlers, const std::string& store = "'database'") {
+  return small_design("keys.count = 5000",
+                      api(handlers) + "{ name = 'db', count = 3, kind = " + store + " }", {})
+      .system;
+}
+
+TEST(AsOf, MustStayWithinWhatTheStoreKeeps) {
+  const auto is_too_old = [](const std::string& when) {
+    return read_beyond_history(with_store("on.report = 'db.txn as-of " + when + " get {key}'",
+                                          "'spanner', settings.retention = '10m'"))
+        .has_value();
+  };
+  EXPECT_FALSE(is_too_old("-5m"));
+  EXPECT_TRUE(is_too_old("-15m"));
+  EXPECT_TRUE(is_too_old("5s")) << "a fixed moment gets older";
+}
+
+TEST(Premises, SayThatAScanIsCutShort) {
+  const auto premise = [](const std::string& prefix) {
+    return premise_of_scans(
+        with_store("on.join = 'db.put member:{key}:x', on.list = 'db.scan " + prefix + "'"));
+  };
+  EXPECT_TRUE(program::has(premise("member:"), "only its first 1,000 keys"));
+  EXPECT_EQ(premise("member:{key}:"), "");
+}
+
+TEST(Premises, SayThatABoundIsForEachKey) {
+  const auto premise = [](const std::string& key) {
+    return premise_of_bound(with_store("on.buy = 'db.add " + key + " limit 10'"),
+                            {.type = world::Rule::Type::at_most, .prefix = "sold", .amount = 10});
+  };
+  EXPECT_TRUE(program::has(premise("sold:{key}"), "each key by itself"));
+  EXPECT_EQ(premise("sold"), "");
 }
 
 TEST(Survival, IsInDoubtIfRequestsOverwriteEachOthersUpdates) {

@@ -8,7 +8,9 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"one-winner-in-each-row", "", "how many such keys"},
     {"list-falls-back", "", "makes up an answer"},
+    {"report-beyond-the-retention", "", "raise `db.retention`"},
     {"lag-behind-a-poller", "", "for `poller`"},
     {"retry-budget-of-an-hour", "", "`api.to.rates.budget.window`"},
     {"most-share-one-quota", "", "reach its limit"},
