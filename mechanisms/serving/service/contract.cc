@@ -135,7 +135,7 @@ class GuaranteeRules {
     return weakest(Property::durable, [](const PlannedAction& action) {
       const Function function = action.call.function;
       return (action.call.forwards || (is_write(function) && function != Function::acquire)) &&
-             !action.source.fallback;
+             !action.is_query && !action.source.fallback;
     });
   }
   core::Guarantee available() const {
@@ -158,7 +158,7 @@ class GuaranteeRules {
             name_ + (action->uses_outbox() ? " publishes through an outbox"
                                            : " can fail between the write and the message"));
       has_written = has_written || action->call.forwards ||
-                    (core::is_store_function(function) && is_write(function));
+                    (core::is_store_function(function) && is_write(function) && !action->is_query);
     }
     return result;
   }

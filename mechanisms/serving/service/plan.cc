@@ -72,6 +72,9 @@ class Planner {
         if (!earlier.source.is_work() && earlier.call.function == Function::get)
           note_use_of_read(earlier, action, i + 2 == plan_.steps.size());
     action.number = ++action_count_;
+    action.is_query =
+        (action.call.function == Function::txn || action.call.function == Function::statements) &&
+        !is_update(action);
     if (action.call.connection) note_hazards(action);
     plan_.steps.back().push_back(std::move(action));
     return "";

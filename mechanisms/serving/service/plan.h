@@ -35,6 +35,7 @@ struct PlannedAction {
   handlers::Merge
       merge{};  // For a get. Unless the handler says, it follows from how the result is used.
   std::uint32_t number = 0;  // Among the actions of its handler.
+  bool is_query = false;     // A transaction that writes nothing.
   bool accumulates = false;  // Doing it twice counts twice.
   // A write that depends on an earlier read of its key, and that read.
   bool rewrites = false, is_basis = false;

@@ -398,6 +398,17 @@ TEST(AsOf, MustStayWithinWhatTheStoreKeeps) {
   EXPECT_TRUE(is_too_old("5s")) << "a fixed moment gets older";
 }
 
+TEST(Transaction, ThatOnlyReadsIsNoWrite) {
+  const auto is_write = [](const std::string& kind, const std::string& steps) {
+    const world::System system = with_store("on.go = 'db.txn " + steps + "'", kind);
+    return is_writing_endpoint(system.groups.front(), "go");
+  };
+  for (const std::string kind : {"'raft'", "'spanner'"}) {
+    EXPECT_FALSE(is_write(kind, "get a get b")) << kind;
+    EXPECT_TRUE(is_write(kind, "get a put b 1")) << kind;
+  }
+}
+
 TEST(Premises, SayThatAScanIsCutShort) {
   const auto premise = [](const std::string& prefix) {
     return premise_of_scans(
