@@ -81,7 +81,7 @@ Judgment judge_lag(Examination& examination, const std::string& subscriber, core
                                   ? " It is no worse at the peak."
                                   : "";
     if (lag <= limit) {
-      Verdict verdict = verdict_of(Status::met, "kept", sentence + scope, run);
+      Verdict verdict = verdict_of(Status::met, "no violation", sentence + scope, run);
       if (const Delay before = longest_delay_before(examination, group); lag + before.time > limit)
         add_doubt(verdict, {"But before that, its work waits up to " + wording::time(before.time) +
                             " for " + strings::join_list(before.groups) +

@@ -408,7 +408,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                                   found.run)};
   if (is_exercised)
     return {.verdict =
-                verdict_of(Status::met, "kept",
+                verdict_of(Status::met, "no violation",
                            "The rule \"" + rule.text() + "\" holds in " +
                                strings::format_integer(found.runs, "run") + " with random faults." +
                                found.sentence + premise_of_bound(design.system, rule),

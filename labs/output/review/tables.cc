@@ -92,7 +92,7 @@ Table availability_table(const Report& report) {
 
 Cell lost_writes_cell(const FaultResult& fault) {
   if (!fault.lost_writes)
-    return {fault.endangers_data ? "not measured" : "no store affected", Tone::muted};
+    return {fault.endangers_data ? "not measured" : "none at risk", Tone::muted};
   const review::Evidence& run = fault.loss_run.empty() ? fault.run : fault.loss_run;
   if (*fault.lost_writes == 0) return figure("none", run);
   return figure(strings::format_integer(*fault.lost_writes), run, Tone::bad);
