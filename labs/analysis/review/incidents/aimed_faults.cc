@@ -104,7 +104,7 @@ Episodes stall_subscribers(const world::World& world) {
 }
 
 core::Duration timeout_of(const Hop& call) {
-  core::Duration timeout = 1s;
+  core::Duration timeout{};
   core::parse(setting_of(*call.caller, world::connection_prefix(call.callee->name) + "timeout"),
               timeout);
   return timeout;
