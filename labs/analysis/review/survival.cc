@@ -216,6 +216,8 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
+  if (const auto job = job_of_one_node(design.system); job && types.size() > 1)
+    return job->clause + ". " + job->advice;
   if (design.requirements.survival->may_lose_writes) return "";
   const Outage outage = types.front() == FaultType::restart  ? Outage::restart
                         : types.back() == FaultType::restart ? Outage::of_one_node

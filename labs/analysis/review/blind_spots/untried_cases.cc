@@ -74,6 +74,19 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
   return std::nullopt;
 }
 
+std::optional<BlindSpot> job_of_one_node(const world::System& system) {
+  for (const DataUse& use : trace_data(system)) {
+    const std::string condition = use.action.when + use.action.unless;
+    if (use.timing == DataUse::Timing::timer && use.origin->count > 1 &&
+        (mentions(condition, "{value}") || mentions(condition, "{id}")))
+      return BlindSpot{use.origin->name,
+                       describe_action(use.step, use.action) + " may run on only one node of " +
+                           wording::group(use.origin->name) + ", and stop with it",
+                       "Let the node run it that first creates a key with `{tick}`."};
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> closed_check(const world::System& system, const ActionCounts& counts) {
   for (const DataUse& use : trace_data(system)) {
     if (use.step.position > 0 && !use.reads() && counts.is_never_passed(use.step))

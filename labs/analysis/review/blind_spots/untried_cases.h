@@ -7,6 +7,10 @@ namespace review {
 // One that is longer than any fault, so that no run shows what happens when it ends.
 std::optional<BlindSpot> untried_timeout(const world::System& system);
 
+// A timer's `{value}` is the number of its node. With a condition on that, the other nodes finish
+// their runs, and yet do not stand in.
+std::optional<BlindSpot> job_of_one_node(const world::System& system);
+
 // A call whose condition has always or never held, in the runs with these counts.
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts);
 
