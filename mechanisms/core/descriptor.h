@@ -96,6 +96,9 @@ struct DataSettings {
   std::string_view
       replicas{};  // How many more copies a driver makes of the store that it is connected to.
   std::string_view cache_bytes{}, cache_entries{};  // The limits of each node's cache; 0: none.
+  // How long others wait for the caller that fetches a missing key, and the setting and value that
+  // turn this off.
+  std::string_view fill_lease{}, no_fill_lease{};
 };
 
 // Where a store's protocol promises less or more than usual. Each is a list of settings with their

@@ -138,19 +138,31 @@ bool is_locked_by_requests(const world::System& system, const world::Group& lock
   });
 }
 
+// A cache beside its callers lets one of them fetch a missing key, and the others wait.
+std::vector<Period> fill_leases(const world::System& system) {
+  std::vector<Period> leases;
+  for (const DataUse& read : trace_data(system)) {
+    const world::Group* const cache = system.find(read.action.via);
+    if (cache == nullptr || read.writes()) continue;
+    const core::DataSettings& data = cache->kind->descriptor.data;
+    if (Period lease{cache->name, std::string(data.fill_lease)};
+        !has_any_setting(*cache, data.no_fill_lease) &&
+        core::parse(setting_of(*cache, lease.setting), lease.length))
+      leases.push_back(lease);
+  }
+  return leases;
+}
+
 // The lock may be one of many, or be held too seldom for a trial to meet it.
 std::string doubt_about_locks(const Design& design) {
-  const auto is_of_lock = [&](const OwnSetting& own) {
-    if (own.callee != nullptr)
-      return own.is_of_protocol() && is_locked_by_requests(design.system, *own.callee);
-    // A cache beside its callers lets one of them fetch a missing key, and the others wait.
-    return own.group->contract.offer.is_side_cache &&
-           own.declared->late_effect == core::LateEffect::penalty;
-  };
+  std::vector<Period> leases = fill_leases(design.system);
   for (const OwnSetting& own : own_settings(design.system))
-    if (own.time() > time_to_resume(design) && is_of_lock(own))
+    if (own.is_of_protocol() && is_locked_by_requests(design.system, *own.callee))
+      leases.push_back({own.group->name, own.name, own.time()});
+  for (const Period& lease : leases)
+    if (lease.length > time_to_resume(design))
       return "a node that dies with a lock may hold up requests for all of " +
-             wording::group(own.full_name()) + ". Shorten that.";
+             wording::group(lease.group + "." + lease.setting) + ". Shorten that.";
   return "";
 }
 

@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"default-fill-lease", "", "`redis.lock_timeout`"},
     {"one-winner-in-each-row", "", "how many such keys"},
     {"list-falls-back", "", "makes up an answer"},
     {"report-beyond-the-retention", "", "raise `db.retention`"},
