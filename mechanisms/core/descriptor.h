@@ -87,10 +87,12 @@ struct DataSettings {
   // A setting and the value with which a majority of the copies in the nearest region confirms a
   // write, whatever `write_quorum` is.
   std::string_view local_quorum{};
-  // Settings of which one must be above zero, or a copy that has missed a write may never get it.
-  std::array<std::string_view, 2> repairs{};
-  std::string_view snapshots{};     // How many full copies of its store an archive keeps.
-  std::string_view chain_length{};  // Each of those begins a chain of this many snapshots.
+  // One of these must be above zero, or a copy that has missed a write may never get it. The first
+  // repairs only the copies that a read asks.
+  std::string_view read_repair{}, background_repair{};
+  std::string_view without_index{};  // A setting and the value with which a find reads every row.
+  std::string_view snapshots{};      // How many full copies of its store an archive keeps.
+  std::string_view chain_length{};   // Each of those begins a chain of this many snapshots.
   std::string_view
       max_bytes{};  // Of the rows that are written to one node, however large its disk.
   std::string_view

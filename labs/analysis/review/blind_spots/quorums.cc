@@ -113,6 +113,11 @@ bool quorums_overlap(const world::System& system, const DataUse& write, const Da
                                                count_in(system, reader, kind.copies_setting)));
 }
 
+bool asks_all_copies(const world::System& system, const DataUse& read) {
+  const std::string_view copies = read.store->kind->descriptor.copies_setting;
+  return static_cast<double>(count_in(system, read.path.back(), copies)) >= read.store->copies();
+}
+
 std::optional<BlindSpot> loss_of_write_quorum(const world::System& system,
                                               const Requirements::Survival& required) {
   if (required.disaster == Disaster::restart) return std::nullopt;

@@ -9,6 +9,9 @@ bool is_leaderless(const world::Group& store);
 // Whether that read asks at least one of the nodes that have confirmed that write.
 bool quorums_overlap(const world::System& system, const DataUse& write, const DataUse& read);
 
+// Its connection may leave out some of the nodes that hold its key.
+bool asks_all_copies(const world::System& system, const DataUse& read);
+
 // A write is lost if all the nodes that have confirmed it die before the others have a copy.
 std::optional<BlindSpot> loss_of_write_quorum(const world::System& system,
                                               const Requirements::Survival& required);

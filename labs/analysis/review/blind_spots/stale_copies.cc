@@ -305,17 +305,22 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
     if (!reads_changing_key(uses, read) || read.store->copies() == 1) continue;
-    const auto& repairs = read.store->kind->descriptor.data.repairs;
+    const core::DataSettings& data = read.store->kind->descriptor.data;
     const auto is_off = [&](std::string_view setting) {
       core::Duration period{};
       core::parse(setting_of(*read.store, setting), period);
       return period == core::Duration{} && number_of(*read.store, setting) == 0;
     };
-    if (!repairs[0].empty() && std::ranges::all_of(repairs, is_off))
+    const bool is_read_in_part = !asks_all_copies(system, read);
+    if (!data.background_repair.empty() && is_off(data.background_repair) &&
+        (is_off(data.read_repair) || is_read_in_part))
       return BlindSpot{read.store->name,
                        "nothing repairs a copy in " + wording::group(read.store->name) +
                            " that has missed a write",
-                       "Raise " + wording::group(std::string(repairs[0])) + "."};
+                       "Raise " +
+                           wording::group(std::string(is_read_in_part ? data.background_repair
+                                                                      : data.read_repair)) +
+                           "."};
   }
   return std::nullopt;
 }

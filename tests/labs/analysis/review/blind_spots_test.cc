@@ -290,6 +290,20 @@ TEST(Convergence, NeedsARepairInAStoreWithoutALeader) {
       is_repaired("kind = 'dynamo', settings = { read_repair = 0, anti_entropy_every = '1m' }"));
 }
 
+TEST(Convergence, ReadsRepairOnlyTheCopiesThatTheyAsk) {
+  const auto is_repaired = [](const std::string& reader, const std::string& store) {
+    const Design design = small_design(
+        "",
+        api("on.view = 'db.get', on.save = 'db.put', settings.to.db = { " + reader + " }") +
+            "{ name = 'db', kind = 'dynamo', count = 5, settings = { " + store + " } }",
+        {});
+    return !store_without_repair(design.system, Consistency::eventual);
+  };
+  EXPECT_TRUE(is_repaired("r = 1", ""));
+  EXPECT_FALSE(is_repaired("n = 1, r = 1, w = 1", ""));
+  EXPECT_TRUE(is_repaired("n = 1, r = 1, w = 1", "anti_entropy_every = '1m'"));
+}
+
 TEST(Failover, OnlyACacheThatWritesBackLosesWrites) {
   const auto loses_writes = [](const std::string& mode, const std::string& store) {
     const Design design =
