@@ -21,6 +21,7 @@ inline constexpr core::Descriptor kTable{
                       .caption = "not indexed",
                       .limit = 100,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
+    .data = {.without_index = "index=none"},
     .provides = {core::Interface::store},
     .operations = {core::Function::get, core::Function::put, core::Function::scan,
                    core::Function::find},

@@ -136,16 +136,7 @@ std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& w
   if (const auto rising = gauges.rising(); !rising.empty())
     return "But " + wording::group(rising[0].name) + " of " + wording::group(rising[0].group) +
            " keeps rising. Open the run, and plot it.";
-  for (const world::Group& group : windows.front().system.groups) {
-    std::vector<double> work;  // For each request.
-    for (const LoadResult& window : windows)
-      work.push_back(busiest_in(window.outcome, group.name).group_utilization /
-                     static_cast<double>(window.outcome.all.offered() + 1));
-    if (std::ranges::is_sorted(work) && work.back() > 1.1 * work[work.size() / 2 - 1] &&
-        work[1] > work[0])
-      return "But " + wording::group(group.name) +
-             " keeps getting busier under the same load. Look for work that grows with the data.";
-  }
+  if (std::string gap = gap_in_work(windows); !gap.empty()) return gap;
   return gap_in_retries(windows);
 }
 
@@ -371,6 +362,7 @@ void add_growth(const Design& design, const Census& census, core::Duration lengt
   if (doubt.empty()) doubt = gap_in_computed_growth(design, soak.load.actions, census);
   if (doubt.empty()) doubt = gap_in_shared_keys(system, inflows, census, required);
   if (doubt.empty()) doubt = gap_in_saved_up_writes(design, soak.load.actions, length);
+  if (doubt.empty()) doubt = gap_in_table_scans(design, soak.load.actions, length);
   if (doubt.empty()) doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
 }
 

@@ -1,8 +1,11 @@
 #include "labs/analysis/review/trials/wear.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/text/format.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -23,8 +26,11 @@ double highest_write_rate(const Experiment& experiment) {
 // The writes keep their proportions. They come faster only if no timer has to keep up with them, and
 // only as fast as the system takes them with ease.
 Pace pace_for_wear(const Experiment& experiment, const Design& design, double write_rate) {
+  const bool has_jobs =
+      std::ranges::any_of(trace_data(experiment.system()),
+                          [](const DataUse& use) { return use.timing == DataUse::Timing::timer; });
   for (const double rate : {50.0, 5.0, 0.5}) {
-    if (rate <= write_rate || !timers_of(experiment.system()).empty()) break;
+    if (rate <= write_rate || has_jobs) break;
     Experiment probe = experiment;
     probe.set_pace({.factor = rate / write_rate, .ceiling = rate});
     const LoadResult load = measure_window(probe, design, from_seconds(200 / rate));
@@ -68,6 +74,20 @@ std::string repeat_slow_jobs(Experiment& experiment, const Design& design, core:
   return std::to_string(kRuns) + " more runs of each timer";
 }
 
+// How much it has risen by the end of a week, if it goes on like this. 0 if it has levelled off in any window.
+double rise_in_week(const std::vector<double>& figures, core::Duration window) {
+  const double step = (figures.back() - figures.front()) / static_cast<double>(figures.size() - 1);
+  const auto levels_off = [&](double before, double after) { return after - before < step / 2; };
+  return std::ranges::adjacent_find(figures, levels_off) == figures.end()
+             ? step * kWeek / seconds(window)
+             : 0;
+}
+
+bool adds_up_in_week(const std::vector<double>& figures, core::Duration window) {
+  return figures.back() > 1.01 * figures.front() &&
+         rise_in_week(figures, window) > figures.front() / 2;
+}
+
 }  // namespace
 
 double cost_of_new_data(const world::System& system) {
@@ -105,6 +125,28 @@ std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& des
   return worn;
 }
 
+std::string gap_in_table_scans(const Design& design, const ActionCounts& actions,
+                               core::Duration length) {
+  constexpr double kFewRows = 100;
+  const world::System system = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(system, actions);
+  const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
+  for (const DataUse& find : uses) {
+    if (find.function != core::Function::find || find.store == nullptr ||
+        !has_any_setting(*find.store, find.store->kind->descriptor.data.without_index))
+      continue;
+    double rows = 0;
+    for (const Inflow& inflow : inflows)
+      if (inflow.write.store == find.store)
+        rows += inflow.entries_after(kWeek) - inflow.entries_after(seconds(length));
+    if (rows > kFewRows)
+      return "But each find reads all of " + wording::group(find.store->name) +
+             ", which gains about " + strings::format_integer(std::llround(rows), "row") +
+             " in a week. Give it an index.";
+  }
+  return "";
+}
+
 std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& actions,
                                    core::Duration length) {
   const world::System system = system_under_load(design, design.requirements.load);
@@ -133,6 +175,30 @@ std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& act
   return "";
 }
 
+std::string gap_in_work(const std::vector<LoadResult>& windows) {
+  constexpr char kAdvice[] = " under the same load. Look for work that grows with the data.";
+  const core::Duration length = windows.front().usage.length;
+  for (const world::Group& group : windows.front().system.groups) {
+    std::vector<double> work;  // For each request.
+    for (const LoadResult& window : windows)
+      work.push_back(busiest_in(window.outcome, group.name).group_utilization /
+                     static_cast<double>(window.outcome.all.offered() + 1));
+    const bool rises_fast = std::ranges::is_sorted(work) && work[1] > work[0] &&
+                            work.back() > 1.1 * work[work.size() / 2 - 1];
+    if (rises_fast || adds_up_in_week(work, length))
+      return "But " + wording::group(group.name) + " keeps getting busier" + kAdvice;
+  }
+  std::map<std::string, std::vector<double>> mean_ms;
+  for (const LoadResult& window : windows)
+    for (const auto& [name, requests] : request_classes(window.outcome))
+      if (requests.ended() > 0)
+        mean_ms[name].push_back(requests.waited_ms / static_cast<double>(requests.ended()));
+  for (const auto& [name, times] : mean_ms)
+    if (times.size() == windows.size() && adds_up_in_week(times, length))
+      return "But the " + name + " keep getting slower" + kAdvice;
+  return "";
+}
+
 void DiskPauses::on_name(record::NameId id, std::string_view name) {
   if (name == core::name_of(core::Resource::disk)) disk_ = id;
 }
@@ -150,10 +216,7 @@ std::string DiskPauses::gap(const world::System& system, std::size_t windows) co
   if (std::ranges::none_of(trace_data(system), adds_rows)) return "";
   for (auto [node, pauses] : longest_ms_) {
     pauses.resize(windows);
-    const double step = (pauses.back() - pauses.front()) / static_cast<double>(windows - 1);
-    const auto levels_off = [&](double before, double after) { return after - before < step / 2; };
-    if (step * kWeek / seconds(window_) < kNoticeableMs || pauses.back() < 1.1 * pauses.front() ||
-        std::ranges::adjacent_find(pauses, levels_off) != pauses.end())
+    if (rise_in_week(pauses, window_) < kNoticeableMs || pauses.back() < 1.1 * pauses.front())
       continue;
     return "But the longest pause of " + wording::group(group_of(system, node).name) +
            " for its disk has grown with the data, from " + wording::milliseconds(pauses.front()) +

@@ -15,6 +15,9 @@ core::Duration time_for_new_data(const Design& design, double events);
 std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& design,
                                        const LoadResult& soak);
 
+// Empty unless requests take ever more work or time in these successive windows of a soak.
+std::string gap_in_work(const std::vector<LoadResult>& windows);
+
 // A node takes no step while it waits for its disk. A pause that grows with the data, such as that for
 // a checkpoint, passes any limit in time. It shows here long before it shows in the users' latency.
 class DiskPauses final : public record::Listener {
@@ -37,6 +40,11 @@ class DiskPauses final : public record::Listener {
 // Starts each slow timer that writes as often as it runs in a week, as far as that is affordable. The load is
 // light, so this suits only rules about stored values.
 void run_week_of_jobs(Experiment& experiment, const Design& design);
+
+// Without an index, each find reads every row. Empty unless such a table has far more of them after a week than
+// after a run of that length.
+std::string gap_in_table_scans(const Design& design, const ActionCounts& actions,
+                               core::Duration length);
 
 // A group may save up its writes until they have a size that the design has raised, and then stall for all of
 // them. Empty unless that is long enough to matter, and comes later than a run of that length but within a week.

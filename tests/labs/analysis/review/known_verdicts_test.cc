@@ -8,6 +8,8 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"work-rises-slowly", "", "getting slower"},
+    {"timer-grows-a-table", "", "reads all of `db`"},
     {"default-fill-lease", "", "`redis.lock_timeout`"},
     {"one-winner-in-each-row", "", "how many such keys"},
     {"list-falls-back", "", "makes up an answer"},
