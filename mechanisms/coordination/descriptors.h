@@ -23,6 +23,7 @@ inline constexpr core::Descriptor kCoordination{
     .main_settings = {"election_timeout", "heartbeat", "max_timeout", "quota"},
     .key_metrics =
         {{{.name = "coordination_sessions", .title = "Open sessions", .caption = "sessions"}}},
+    .data = {.changes = "history"},
     .provides = {core::Interface::store, core::Interface::lock},
     .operations =
         core::kStoreOperations | core::Operations{core::Function::acquire, core::Function::release},

@@ -56,7 +56,9 @@ class Server {
     FIELDS(Settings, agreement, service)
     static constexpr std::array<core::Setting, 0> kDeclared{};
     core::Contract contract(const core::GroupContext& group) const {
-      return {.offer = group.declared, .memory_store_bytes = service.quota};
+      return {.offer = group.declared,
+              .memory_store_bytes = service.quota,
+              .row_bytes = Tree::kNodeBytes};
     }
   };
   using Insides = coordination::Insides;

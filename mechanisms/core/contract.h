@@ -64,6 +64,7 @@ struct Contract {
   Weaknesses
       hazards{};  // Which of doubled effects, lost updates and dual writes its handlers risk.
   std::uint64_t memory_store_bytes = 0;  // What each node's own `memory` can hold.
+  std::uint64_t row_bytes = 0;           // What each row takes of that, beside its key and value.
   std::uint64_t max_built_value = 0;     // In bytes, of a value that a handler puts together.
   friend bool operator==(const Contract&, const Contract&) = default;
 };

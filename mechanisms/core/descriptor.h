@@ -80,6 +80,7 @@ struct DataSettings {
   // Settings with their values, of which any one makes a broker drop messages when it is full.
   std::string_view drops_when_full{};
   std::string_view history{};       // For how long it keeps the values that were overwritten.
+  std::string_view changes{};       // Or how many of them; 0: all.
   std::string_view tombstones{};    // For how long it remembers the keys that were deleted.
   std::string_view write_ids{};     // After so many writes to a key, a retry counts again.
   std::string_view write_quorum{};  // How many copies confirm a write. A connection may set it too.

@@ -114,6 +114,8 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
                          ? kCountless
                          : variants_of(write.value, *write.origin);
   if (write.function == Function::append || rebuilds(uses, write)) inflow.entries = kCountless;
+  if (write.store != nullptr && inflow.entries == 1)
+    inflow.bytes += static_cast<double>(write.store->contract.row_bytes);
   if (const double names = new_names_for(uses, write);
       names > 0 && inflow.entries == 1 && !write.action.limit) {
     inflow.rate = std::min(inflow.rate, names + inflow.keys / kWeek);

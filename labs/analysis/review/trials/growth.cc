@@ -50,6 +50,19 @@ double tombstone_bytes(const Inflow& inflow, double length) {
   return std::max(0.0, deleted) * (static_cast<double>(inflow.write.key.size()) + kBytesOfVersion);
 }
 
+// For how many seconds a store keeps the values that were overwritten.
+double length_of_history(const world::Group& store, const Inflows& inflows) {
+  const core::DataSettings& data = store.kind->descriptor.data;
+  if (core::Duration time{}; core::parse(setting_of(store, data.history), time))
+    return seconds(time);
+  if (data.changes.empty()) return 0;
+  double rate = 0;
+  for (const Inflow& inflow : inflows)
+    if (inflow.write.store == &store) rate += inflow.gross_rate;
+  const double changes = number_of(store, data.changes);
+  return changes > 0 && rate > 0 ? changes / rate : kCountless;
+}
+
 bool has_one_shard_per_key(const DataUse& write) {
   return !write.shard_key.empty() && mentions(write.key, write.shard_key);
 }
@@ -287,8 +300,7 @@ bool is_unread_queue(const world::System& system, const world::Group& queue) {
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
 double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
   const auto nodes = static_cast<double>(group.count);
-  core::Duration history{};
-  core::parse(setting_of(group, group.kind->descriptor.data.history), history);
+  const double history = length_of_history(group, inflows);
   double bytes = logged_bytes(group, inflows, length);
   for (Inflow inflow : inflows) {
     // A request's cell follows from its key, so any other row comes to be in every cell.
@@ -296,7 +308,7 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
       inflow.keys *= static_cast<double>(inflow.write.store->cells);
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
       bytes += std::max(inflow.bytes_after(length) + tombstone_bytes(inflow, length),
-                        inflow.gross_bytes_in(std::min(length, seconds(history)))) *
+                        inflow.gross_bytes_in(std::min(length, history))) *
                group.copies() / nodes;
     if (inflow.write.store != nullptr)
       bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);

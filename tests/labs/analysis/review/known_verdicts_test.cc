@@ -9,6 +9,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
     {"work-rises-slowly", "", "getting slower"},
+    {"history-fills-the-quota", "load", "all that fits"},
     {"timer-grows-a-table", "", "reads all of `db`"},
     {"default-fill-lease", "", "`redis.lock_timeout`"},
     {"one-winner-in-each-row", "", "how many such keys"},
