@@ -226,9 +226,10 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
                                                  (share_rows ? 1 / period : sweep->rate) -
                                              rows_ahead_of(inflow, all, *sweep);
   if (rate <= 0) return;
-  if (sweep != nullptr && sweep->searches() && period > 0 && write.has_new_keys() &&
-      rate < inflow.rate)
-    inflow.outrun_timer = other.origin;
+  const bool takes_all =
+      sweep != nullptr ? sweep->searches() : other.key == write.key && !other.is_conditional;
+  if (takes_all && period > 0 && write.has_new_keys() && rate < inflow.rate)
+    inflow.outrun_timer = other;
   const double before = inflow.lifetime;
   if (sweep != nullptr && rate >= inflow.rate)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, 1 / sweep->rate));

@@ -19,7 +19,7 @@ struct Inflow {
   double peak_excess = 0;      // How much higher that is at the peak,
   double peak_length = 0;      // and for how many seconds.
   double return_rate = 0;      // At which other requests of the users count the same keys down.
-  const world::Group* outrun_timer = nullptr;  // It sweeps up these rows, but fewer than come.
+  std::optional<DataUse> outrun_timer{};  // Its step deletes these rows, but fewer than come.
   double keys = 1;
   double entries = 1;            // That one value can come to have, if writes extend it.
   double lifetime = kCountless;  // In seconds, until a step clears them all.

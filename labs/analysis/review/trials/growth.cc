@@ -98,14 +98,16 @@ bool keeps_data_on_disk(const world::Group& group) {
 
 // A table that a timer works off is a queue, however much room its store has.
 Cause diagnose_slow_sweep(const Inflow& rows) {
+  const std::string advice = rows.outrun_timer->key == "{item}"
+                                 ? ". A scan returns at most " +
+                                       strings::format_integer(clients::kMaxScanRows, "row") +
+                                       ", so run it more often."
+                                 : ". Run it more often.";
   return {.weakness = {Weakness::Type::backlog, "",
                        "Rows of " + wording::group(rows.write.key) + " arrive at " +
                            wording::rate(rows.gross_rate) + ", but the timer of " +
-                           wording::group(rows.outrun_timer->name) + " removes only " +
-                           wording::rate(rows.gross_rate - rows.rate) +
-                           ". A scan returns at most " +
-                           strings::format_integer(clients::kMaxScanRows, "row") +
-                           ", so run it more often."}};
+                           wording::group(rows.outrun_timer->origin->name) + " removes only " +
+                           wording::rate(rows.gross_rate - rows.rate) + advice}};
 }
 
 // `group`: in which more room would help. No number of nodes makes room for a single value.
@@ -363,7 +365,7 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
         full && (!is_log(group) || age_limit(group)))
       causes.push_back(*full);
   for (const Inflow& rows : inflows_of(uses))
-    if (rows.outrun_timer != nullptr && rows.rate > 0 && rows.lifetime == kCountless)
+    if (rows.outrun_timer && rows.rate > 0 && rows.lifetime == kCountless)
       causes.push_back(diagnose_slow_sweep(rows));
   return causes;
 }

@@ -11,6 +11,7 @@ const KnownDesign kKnownDesigns[] = {
     {"work-rises-slowly", "", "getting slower"},
     {"history-fills-the-quota", "load", "all that fits"},
     {"timer-grows-a-table", "", "reads all of `db`"},
+    {"cursor-falls-behind", "load", "removes only 5/s"},
     {"default-fill-lease", "", "`redis.lock_timeout`"},
     {"one-winner-in-each-row", "", "how many such keys"},
     {"list-falls-back", "", "makes up an answer"},
