@@ -22,7 +22,8 @@ core::Duration longest_lag(Examination& examination, const world::Group& subscri
   return lags.contains(name) ? lags.at(name) : core::Duration{};
 }
 
-// The timer that sends it finds its work in rows that others write, and then clears those.
+// The timer that sends it finds its work in rows that others write, and clears those or sends
+// a message for each.
 bool is_polled(const DataUses& uses, const DataUse& message) {
   const auto is_left_by_others = [&](const DataUse& read) {
     return std::ranges::any_of(uses, [&](const DataUse& write) {
@@ -30,13 +31,14 @@ bool is_polled(const DataUses& uses, const DataUse& message) {
              write.function != core::Function::del;
     });
   };
+  const bool is_fanned_out = std::ranges::any_of(message.path, &Hop::is_manifold);
   return message.timing == DataUse::Timing::timer &&
          std::ranges::any_of(uses, [&](const DataUse& read) {
            const auto clears_it = [&](const DataUse& write) {
              return write.request == read.request && write.writes() && write.meets(read);
            };
            return read.reads() && read.precedes(message) && is_left_by_others(read) &&
-                  std::ranges::any_of(uses, clears_it);
+                  (std::ranges::any_of(uses, clears_it) || (read.searches() && is_fanned_out));
          });
 }
 

@@ -10,6 +10,7 @@ TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()
 const KnownDesign kKnownDesigns[] = {
     {"work-rises-slowly", "", "getting slower"},
     {"history-fills-the-quota", "load", "all that fits"},
+    {"lag-behind-a-full-rescan", "", "for `poller`"},
     {"timer-grows-a-table", "", "reads all of `db`"},
     {"cursor-falls-behind", "load", "removes only 5/s"},
     {"default-fill-lease", "", "`redis.lock_timeout`"},
