@@ -133,7 +133,7 @@ bool misses_deletes(const DataUses& uses, const DataUse& write) {
 
 // Its order among the other writes of its key matters, and its value does not tell a checker whose copy it is.
 bool is_untraceable(const DataUses& uses, const DataUse& write) {
-  if (write.function != Function::put || write.has_new_keys()) return false;
+  if (write.function != Function::put || write.has_private_key()) return false;
   const auto placeholders = std::ranges::count(write.value, '{');
   if (placeholders == 0)
     return std::ranges::any_of(uses, [&](const DataUse& other) {
@@ -154,7 +154,7 @@ bool follows_an_update(const DataUses& uses, const DataUse& write) {
   for (const DataUse& other : uses) {
     if (other.request != write.request || other.timing != Timing::awaited || !other.writes())
       continue;
-    if (!other.has_new_keys()) return true;
+    if (!other.has_private_key()) return true;
     adds_row = true;
   }
   return !adds_row;
@@ -210,7 +210,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (copies_part_of_scan(uses, write))
     return spot("is written only for the first keys that a scan finds",
                 "Follow the change feed instead.");
-  if (!(read.is_in_one_cell() && write.is_in_one_cell()) && !read.has_new_keys())
+  if (!(read.is_in_one_cell() && write.is_in_one_cell()) && !read.has_private_key())
     return spot("has another value in each cell", "Put the key that chooses the cell in it.");
   if (has_twin(uses, write))
     return spot("is updated in two places that can drift apart",
@@ -228,10 +228,10 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
     return spot("goes back if two requests copy their counts out of order",
                 "Read the counter itself.");
   if (write.timing != Timing::awaited && write.function == Function::create &&
-      !write.has_new_keys() && mentions(write.value, "{") &&
+      !write.has_private_key() && mentions(write.value, "{") &&
       std::ranges::any_of(uses, [&](const DataUse& original) {
         return original.function == Function::put && original.timing == Timing::awaited &&
-               !original.has_new_keys();
+               !original.has_private_key();
       }))
     return spot("keeps its first value when its original changes", "Write it with `put`.");
   if (write.timing != Timing::message) return std::nullopt;
@@ -434,7 +434,7 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
 // The checkers judge a counter by its gets. Users who only see what `add` returns may see it go back.
 bool returns_unchecked_count(const DataUses& uses, const DataUse& count) {
   return count.function == Function::add && count.timing == Timing::awaited &&
-         !count.is_volatile() && !count.has_new_keys() &&
+         !count.is_volatile() && !count.has_private_key() &&
          !guarantees(*count.store, core::Property::linearizable) && !is_read_again(uses, count) &&
          std::none_of(&count + 1, uses.data() + uses.size(), [&](const DataUse& later) {
            return later.request == count.request && later.reads();

@@ -9,7 +9,7 @@ namespace {
 // Its order among other requests makes a difference to one of them. Two that only add do not conflict.
 bool conflicts(const DataUses& uses, const DataUse& use) {
   return !use.is_volatile() && std::ranges::any_of(uses, [&](const DataUse& other) {
-    const bool are_private = use.has_new_keys() && other.has_new_keys();
+    const bool are_private = use.has_private_key() && other.has_private_key();
     return !are_private && other.meets(use) &&
            ((use.depends_on_value() && other.writes()) ||
             (use.writes() && other.depends_on_value()));

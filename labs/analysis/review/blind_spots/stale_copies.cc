@@ -16,7 +16,7 @@ namespace {
 // The read that its value comes from, or an earlier write of the same value. Null if it is no copy.
 const DataUse* original_of(const DataUses& uses, const DataUse& write) {
   if (!sets_value(write.function) || write.is_volatile() || !write.store->kind->has_local_store ||
-      write.has_new_keys() || write.timing != DataUse::Timing::awaited)
+      write.has_private_key() || write.timing != DataUse::Timing::awaited)
     return nullptr;
   const bool is_filled_on_miss =
       write.is_conditional && std::any_of(uses.data(), &write, [&](const DataUse& read) {
@@ -87,8 +87,9 @@ bool arrives_in_order(const DataUse& use) {
 
 bool overwrites_from_message(const DataUse& write) {
   return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
-         write.function == core::Function::put && !write.is_volatile() && !write.has_new_keys() &&
-         mentions(write.value, "{") && !(write.is_marked() && arrives_in_order(write));
+         write.function == core::Function::put && !write.is_volatile() &&
+         !write.has_private_key() && mentions(write.value, "{") &&
+         !(write.is_marked() && arrives_in_order(write));
 }
 
 bool reads_changing_key(const DataUses& uses, const DataUse& read) {
@@ -243,7 +244,7 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
          (read.store->kind->has_local_store && read.store->copies() == 1)))
       continue;
     const auto changes_it = [&](const DataUse& write) {
-      return write.writes() && write.meets(read) && !write.has_new_keys() &&
+      return write.writes() && write.meets(read) && !write.has_private_key() &&
              write.function != core::Function::create &&
              (is_cache(*cache) || required != Consistency::read_your_writes ||
               write.origin == read.origin);
@@ -349,7 +350,7 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
     // A row that its request has written first, or a copy that another subscriber makes.
     const auto is_other_copy = [&](const DataUse& other) {
       return other.request == write.request && other.writes() && !other.is_volatile() &&
-             !other.has_new_keys() &&
+             !other.has_private_key() &&
              (other.timing == DataUse::Timing::awaited ||
               (other.function != core::Function::add && !other.meets(write)));
     };
@@ -366,7 +367,7 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
 const Hop* retry_that_overtakes(const world::System& system, const DataUses& uses,
                                 const DataUse& write) {
   using core::Function;
-  if (write.timing != DataUse::Timing::awaited || write.is_volatile() || write.has_new_keys() ||
+  if (write.timing != DataUse::Timing::awaited || write.is_volatile() || write.has_private_key() ||
       !write.store->kind->has_local_store || is_recognized(uses, write) || write.is_marked())
     return nullptr;
   const auto differs = [&](const DataUse& other) {
@@ -404,7 +405,7 @@ std::optional<BlindSpot> late_write_before_check(const world::System& system,
   for (const DataUse& check : uses)
     for (const DataUse& write : uses)
       if (check.timing == DataUse::Timing::awaited && check.writes() && check.depends_on_value() &&
-          !check.has_new_keys() && write.timing == DataUse::Timing::message && write.writes() &&
+          !check.has_private_key() && write.timing == DataUse::Timing::message && write.writes() &&
           write.meets(check))
         return spot_at(check,
                        "checks " + wording::group(check.key) +
