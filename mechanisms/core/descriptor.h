@@ -112,6 +112,8 @@ struct ConsistencyModes {
   std::string_view split_commits{};      // Its nodes may decide one transaction differently.
   std::string_view stand_ins{};          // Other nodes than its replicas may confirm a write.
   std::string_view without_causes{};     // It may show a write before one that has led to it.
+  std::string_view without_counters{};   // Of two concurrent adds, only one may count.
+  std::string_view without_sets{};       // Of two concurrent inserts, only one may stay.
   // These are settings of a connection to it.
   std::string_view own_writes{};       // A user never sees less than they have written,
   std::string_view monotonic_reads{};  // or than they have seen before.

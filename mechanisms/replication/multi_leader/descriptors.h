@@ -28,6 +28,8 @@ inline constexpr core::Descriptor kMultiLeader{
                       .limit = 100,
                       .aggregation = core::KeyMetric::Aggregation::sum}}},
     .consistency = {.without_causes = "causal=false",
+                    .without_counters = "merge=newest merge=siblings merge=union",
+                    .without_sets = "merge=newest",
                     .own_writes = "session=all session=read_your_writes",
                     .monotonic_reads = "session=all session=monotonic_reads",
                     .causal = "session=all"},

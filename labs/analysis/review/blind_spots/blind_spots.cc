@@ -86,9 +86,16 @@ bool is_written(const world::System& system, const DataUses& uses, const world::
 
 // A volatile copy of what its request has read from a store, or written to one.
 bool is_mere_copy(const DataUses& uses, const DataUse& use) {
+  const auto always_comes_with_it = [&](const DataUse& write) {
+    return !write.is_conditional ||
+           (write.action.is_conditional()
+                ? write.action.when == use.action.when && write.action.unless == use.action.unless
+                : write.step.group == use.step.group && use.is_conditional);
+  };
   return std::ranges::any_of(uses, [&](const DataUse& other) {
     return other.request == use.request && !other.is_volatile() && other.key == use.key &&
-           (use.value == "{result}" || (other.writes() && other.value == use.value));
+           (use.value == "{result}" ||
+            (other.writes() && other.value == use.value && always_comes_with_it(other)));
   });
 }
 

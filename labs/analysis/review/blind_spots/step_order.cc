@@ -4,9 +4,11 @@
 #include <functional>
 
 #include "labs/analysis/review/runs/inflows.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -89,6 +91,26 @@ bool deletes_own_reminder(const DataUses& uses, const DataUse& removal) {
          std::ranges::any_of(uses, is_left_to_do);
 }
 
+// One scan finds the rows to process, and another one those to delete. Rows may have come between the two.
+bool deletes_unseen_rows(const DataUses& uses, const DataUse& removal) {
+  if (removal.function != Function::del || removal.is_volatile() || removal.key != "{item}" ||
+      !removal.source || !uses[*removal.source].searches())
+    return false;
+  const DataUse& sweep = uses[*removal.source];
+  const auto is_processed = [&](const DataUse& scan) {
+    return std::ranges::any_of(uses, [&](const DataUse& work) {
+      return has_effect(work) && work.function != Function::del && scan.precedes(work) &&
+             std::none_of(&scan + 1, &work, [&](const DataUse& later) {
+               return later.searches() && later.meets(scan);
+             });
+    });
+  };
+  return !is_processed(sweep) && std::ranges::any_of(uses, [&](const DataUse& scan) {
+    return scan.searches() && scan.timing != Timing::awaited && scan.meets(sweep) &&
+           is_processed(scan);
+  });
+}
+
 // A job moves a value elsewhere, while users go on writing to its key.
 bool deletes_more_than_copied(const DataUses& uses, const DataUse& removal) {
   if (!clears(removal) || removal.timing == Timing::awaited || removal.is_key_guarded())
@@ -100,7 +122,7 @@ bool deletes_more_than_copied(const DataUses& uses, const DataUse& removal) {
   };
   const auto changes_it = [&](const DataUse& write) {
     return is_users(*write.origin) && write.writes() && write.step != removal.step &&
-           !write.action.limit && !write.has_new_keys() && write.meets(removal);
+           !write.action.limit && !write.has_private_key() && write.meets(removal);
   };
   return std::ranges::any_of(uses, copies_it) && std::ranges::any_of(uses, changes_it);
 }
@@ -110,11 +132,18 @@ bool is_undo(const DataUse& use) {
                              [](const Hop& hop) { return hop.is_manifold && !hop.is_awaited; });
 }
 
+// The attempts of one request share its keys, and the undo of the first may come after the second.
+bool undoes_later_attempt(const world::System& system, const DataUse& write) {
+  return is_undo(write) && !mentions(write.key, kNewNumber) &&
+         !repeats_of(system, {write.path.begin(), write.path.end() - 1}).empty();
+}
+
 // No store loses anything here. A handler itself wipes out what another request has saved, when it takes back
 // its own write or when it takes the key for empty.
-bool wipes_out_others(const DataUses& uses, const DataUse& write) {
+bool wipes_out_others(const world::System& system, const DataUses& uses, const DataUse& write) {
   if ((write.function != Function::put && write.function != Function::del) || write.is_volatile() ||
-      write.has_new_keys() || write.is_key_guarded() || write.action.fenced)
+      (write.has_private_key() && !undoes_later_attempt(system, write)) || write.is_key_guarded() ||
+      write.action.fenced)
     return false;
   const bool follows_own_read = std::any_of(uses.data(), &write, [&](const DataUse& read) {
     return read.request == write.request && read.reads() && read.meets(write);
@@ -132,7 +161,7 @@ bool wipes_out_others(const DataUses& uses, const DataUse& write) {
 
 // It writes back what it has read, but a fallback, a condition or a cache may have stood in for the store.
 bool builds_on_substitute(const DataUses& uses, const DataUse& write) {
-  if (write.function != Function::put || write.is_volatile() || write.has_new_keys() ||
+  if (write.function != Function::put || write.is_volatile() || write.has_private_key() ||
       write.is_key_guarded() || !write.source || !mentions(write.value, "{result}"))
     return false;
   const DataUse& read = uses[*write.source];
@@ -140,6 +169,46 @@ bool builds_on_substitute(const DataUses& uses, const DataUse& write) {
          (!read.action.via.empty() ||
           std::ranges::any_of(std::span(read.path).subspan(read.shared_hops(write)),
                               &Hop::is_optional));
+}
+
+// Nothing takes that counter back: no failover, no eviction, no reset and no undo.
+bool only_rises(const DataUses& uses, const DataUse& count) {
+  return !count.is_volatile() && guarantees(*count.store, core::Property::linearizable) &&
+         std::ranges::all_of(uses, [&](const DataUse& write) {
+           return !write.writes() || !write.meets(count) ||
+                  (write.function == Function::add && write.amount() >= 0);
+         });
+}
+
+// The counter that numbers these rows, if two of them can get the same number. Otherwise null.
+const DataUse* unreliable_counter(const DataUses& uses, const DataUse& write) {
+  const DataUse unnumbered{.key = strings::replace_all(write.key, kNewNumber, "")};
+  if (write.function != Function::put || write.is_volatile() || write.is_key_guarded() ||
+      unnumbered.has_private_key())
+    return nullptr;
+  for (const DataUse& count : uses)
+    if (count.function == Function::add && count.request == write.request && write.source &&
+        mentions(write.key, "{result}") && count.meets(uses[*write.source]))
+      return &count;
+  if (!write.counter || !mentions(write.key, kNewNumber) || mentions(write.key, kIdOfChange))
+    return nullptr;
+  const DataUse& count = uses[*write.counter];
+  const auto splits_only_counter = [&](std::string_view placeholder) {
+    return mentions(count.key, placeholder) && !mentions(write.key, placeholder);
+  };
+  return only_rises(uses, count) && count.amount() > 0 &&
+                 std::ranges::none_of(handlers::kPlaceholders, splits_only_counter)
+             ? nullptr
+             : &count;
+}
+
+// Its store lets two nodes change a key at once, and then keeps the change of only one.
+bool may_not_be_merged(const DataUse& write) {
+  if (write.is_volatile() || write.store->copies() == 1 || write.has_private_key()) return false;
+  const core::ConsistencyModes& modes = write.store->kind->descriptor.consistency;
+  return (write.function == Function::add &&
+          has_any_setting(*write.store, modes.without_counters)) ||
+         (write.function == Function::insert && has_any_setting(*write.store, modes.without_sets));
 }
 
 std::vector<BlindSpot> losses_to_other_requests(const world::System& system) {
@@ -151,11 +220,23 @@ std::vector<BlindSpot> losses_to_other_requests(const world::System& system) {
                               "overwrites " + wording::group(use.key) +
                                   " even if its old value has not come from the store",
                               "Read it without a fallback or a cache, or use `append`."));
-    if (wipes_out_others(uses, use))
-      spots.push_back(
-          spot_at(use, "can wipe out what another request has saved in " + wording::group(use.key),
-                  is_undo(use) ? "Write it last, so that it needs no `undo`."
-                               : "Write a default with `create`."));
+    if (wipes_out_others(system, uses, use))
+      spots.push_back(spot_at(
+          use,
+          "can wipe out what another request or attempt has saved in " + wording::group(use.key),
+          is_undo(use) ? "Write it last, so that it needs no `undo`."
+                       : "Write a default with `create`."));
+    if (const DataUse* const count = unreliable_counter(uses, use))
+      spots.push_back(spot_at(use,
+                              "can get the same number twice from " + wording::group(count->key) +
+                                  ", and then overwrites the row of another request",
+                              "Use `{id}`, or what an `add` to a linearizable store returns."));
+    if (may_not_be_merged(use))
+      spots.push_back(spot_at(use,
+                              "changes " + wording::group(use.key) + ", and " +
+                                  wording::group(use.store->name) +
+                                  " keeps only one of two concurrent changes",
+                              "Let that store merge them."));
   }
   return spots;
 }
@@ -175,7 +256,7 @@ std::optional<BlindSpot> stored_fallback(const world::System& system) {
       return (use.expected || use.required) && use.meets(write);
     };
     if (write.writes() && write.may_have_fallback && write.action.uses_result() &&
-        !write.action.is_conditional() && !write.has_new_keys() &&
+        !write.action.is_conditional() && !write.has_private_key() &&
         (std::ranges::any_of(uses, builds_on_it) || std::ranges::any_of(uses, checks_it)))
       return spot_at(write,
                      "stores a fallback in " + wording::group(write.key) +
@@ -210,6 +291,9 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system) {
                               "deletes a scanned row before processing it, so a crash "
                               "between the two loses that work",
                               "Delete it last."));
+    if (deletes_unseen_rows(uses, use))
+      spots.push_back(spot_at(use, "deletes rows that have come since the scan that processes them",
+                              "Delete only the rows of that scan."));
     if (deletes_more_than_copied(uses, use))
       spots.push_back(spot_at(use,
                               (use.function == Function::del ? "deletes " : "resets ") +

@@ -149,7 +149,6 @@ class DataTracer {
   // A request on its way. Its function, key and value are those that the current group has received.
   struct Flow : DataUse {
     std::string result{};
-    std::string counter{};                      // The key that was last added to.
     std::optional<std::size_t> value_source{};  // The read that the received value comes from.
     bool has_lock = false;
     bool is_of_feed = false;  // It has come through a change feed.
@@ -278,7 +277,7 @@ class DataTracer {
       if (own.timing == DataUse::Timing::awaited) own.reach *= measured_.reach_of(own.step);
       // What was read earlier may be out of date, even under a lock. A counter gives each number once.
       if (action.is_conditional() && before.result == kNewNumber)
-        own.guards.push_back(before.counter);
+        own.guards.push_back(uses_[*before.counter].key);
       own.checks_own_key = operation.function == Function::create ||
                            operation.function == Function::cas || action.limit ||
                            std::ranges::count(checked_keys(action), operation.key) > 0;
@@ -294,7 +293,7 @@ class DataTracer {
         own.source = before.value_source;
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function == Function::add)
-        std::tie(flow.result, flow.counter) = std::pair(kNewNumber, own.key);
+        std::tie(flow.result, flow.counter) = std::pair(kNewNumber, uses_.size());
       if (action.limit) own.guards.push_back(own.key);
       if ((action.limit || own.function == Function::create) && !own.has_new_keys())
         flow.guards.push_back(own.key);
@@ -335,7 +334,8 @@ class DataTracer {
       uses_[traced - 1].returns = answer.source;
     if (!call.action.is_conditional()) caller.guards = answer.guards;
     if (!answer.result.empty())
-      std::tie(caller.result, caller.source) = std::tie(answer.result, answer.source);
+      std::tie(caller.result, caller.source, caller.counter) =
+          std::tie(answer.result, answer.source, answer.counter);
   }
 
   double frequency_of(const handlers::Action& action, const ActionId& step) const {

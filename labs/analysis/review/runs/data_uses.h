@@ -52,9 +52,10 @@ struct DataUse {
   std::string key{}, value{};  // Their placeholders are those of the origin.
   std::string
       shard_key{};  // That has chosen the shard of the service. Empty if every shard is called.
-  std::string cell_key{};               // That a router on its way has hashed to choose the cell.
-  std::vector<Hop> path{};              // Its own is the last.
-  std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
+  std::string cell_key{};                // That a router on its way has hashed to choose the cell.
+  std::vector<Hop> path{};               // Its own is the last.
+  std::optional<std::size_t> source{};   // The index of the read that `{result}` comes from.
+  std::optional<std::size_t> counter{};  // And that of the add that kNewNumber comes from.
   std::optional<std::size_t>
       returns{};  // For a call: the index of the read that its answer comes from.
 
