@@ -89,6 +89,32 @@ bool is_stable(const LoadResult& load, const Effort& effort) {
          has_precise_tail(load);
 }
 
+// Whether a group that gets only a cache's misses has been overloaded since then.
+bool is_overrun_by_misses(const Experiment& experiment, core::Time since) {
+  const Busiest busiest =
+      busiest_of(experiment.system(), experiment.account().between(since, experiment.now()));
+  return busiest.utilization >= kSaturated &&
+         std::ranges::any_of(trace_data(experiment.system()), [&](const DataUse& use) {
+           return use.store != nullptr && use.store->name == busiest.group && !use.writes() &&
+                  (use.is_cached || !use.action.via.empty() || is_cache(*use.service));
+         });
+}
+
+// With many keys, the hit rate goes on rising for a whole TTL. This gives up at the first step that is too much.
+void ramp_up_slowly(Experiment& experiment, const Design& design) {
+  const Pace full = experiment.pace();
+  const std::vector<Period> ttls = cache_lifetimes(experiment.system());
+  if (ttls.empty()) return;
+  const core::Duration stage = std::max(design.assumptions.warm_up,
+                                        std::min(ttls.back().length, affordable_time(experiment)));
+  for (const double share : {0.2, 0.4, 0.55, 0.7, 0.85}) {
+    experiment.set_pace({.factor = share * full.factor, .floor = share * full.floor});
+    experiment.run_for(stage);
+    if (is_overrun_by_misses(experiment, experiment.now() - stage / 3)) break;
+  }
+  experiment.set_pace(full);
+}
+
 // --- What the steady state may have missed.
 
 // In the long run each cached value misses once in its lifetime, and many may expire at once.
@@ -371,6 +397,8 @@ void warm_up(Experiment& experiment, const Design& design) {
       experiment.set_pace({.factor = share * full.factor, .floor = share * full.floor});
       experiment.run_for(stage);
     }
+    if (is_overrun_by_misses(experiment, experiment.now() - stage))
+      ramp_up_slowly(experiment, design);
   }
   experiment.run_for(design.assumptions.warm_up + std::min(3 * longest_work(experiment.system()),
                                                            10 * affordable_time(experiment)));
