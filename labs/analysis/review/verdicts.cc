@@ -82,18 +82,22 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
                            load.point.run),
             .shortfall = kFarOff};
   const std::string figure = wording::milliseconds(tail_ms);
-  const std::string sentence = load.occasion + ", p" +
-                               strings::format_general(100 * required.share, 3) +
-                               (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) +
-                               " is " + figure + (load.point.waits_grow ? " and rising." : ".");
+  const std::string sentence =
+      load.occasion + ", p" + strings::format_general(100 * required.share, 3) +
+      (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) + " is " +
+      (load.point.is_rough && load.point.holds ? "roughly " : "") + figure +
+      (load.point.waits_grow ? " and rising." : ".");
   if (tail_ms <= limit_ms && load.tail.is_certain && !load.point.waits_grow)
     return {.verdict = verdict_of(Status::met, figure, sentence + scope_of_latency(load, required),
                                   load.point.run)};
-  if (tail_ms <= limit_ms && !load.point.waits_grow)
-    return {.verdict = verdict_of(Status::not_measured, figure,
-                                  sentence + " But that is so near the limit that a longer run "
-                                             "may miss it. Give it more headroom.",
-                                  load.point.run),
+  const bool may_be_bad_luck = load.point.holds && load.point.is_rough && !load.tail.is_certain &&
+                               tail_ms * (1 - 2.3 * load.tail.relative_error) <= limit_ms;
+  if ((tail_ms <= limit_ms || may_be_bad_luck) && !load.point.waits_grow)
+    return {.verdict = verdict_of(
+                Status::not_measured, figure,
+                sentence + " But that is so near the limit that a longer run may " +
+                    (tail_ms <= limit_ms ? "miss" : "meet") + " it. Give it more headroom.",
+                load.point.run),
             .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
             .shortfall = tail_ms};
   Judgment missed = missed_for(

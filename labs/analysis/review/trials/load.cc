@@ -351,7 +351,10 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
       .utilization = load.busiest.utilization,
       .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
   if (!load.point.holds) load.contended_store = experiment.contended_store(from);
-  load.point.is_rough = load.point.utilization > 0.7 && !has_precise_tail(load);
+  if (load.failures.are_too_many() && load.busiest.utilization < kNearlyFull)
+    load.busiest_in_outage = busiest_while_failing(experiment, load.outcome);
+  load.point.is_rough =
+      (load.point.utilization > 0.7 || load.tail.relative_error > 0.08) && !has_precise_tail(load);
   load.point.load_run = load.point.run;
   if (load.queue.subscription && load.queue.rises())
     load.point.behind = load.queue.subscription->subscriber;
@@ -364,7 +367,10 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
   const std::uint64_t first_event = experiment.world().event_count();
   core::Duration length = std::max(first_window(experiment, effort.requests), effort.shortest);
   std::optional<LoadResult> before;
+  std::optional<StretchStart>
+      steady;  // Since then, all windows have held and none was better than the last.
   for (;;) {
+    const StretchStart start(experiment);
     LoadResult now = measure_window(experiment, design, length);
     const bool may_warm = has_caches(now.system);
     const bool has_settled = before ? !is_improving(*before, now) : !may_warm;
@@ -374,12 +380,14 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
       return now;
     const bool is_flawless = is_good(now.point, design) && now.outcome.all.failed == 0;
     if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
+    if (!now.point.holds || !has_settled) steady.reset();
+    else if (!steady) steady = start;
     // A precise tail takes far more requests than anything else.
     const std::uint64_t budget =
         now.point.holds && effort.is_precise ? 8 * effort.events : effort.events;
     if (before && (experiment.world().event_count() - first_event > budget ||
                    length > 8 * design.assumptions.longest_run))
-      return now;
+      return steady && now.point.is_rough ? measure_since(experiment, design, *steady) : now;
     if (!fails || (before && may_warm)) length *= 2;
     before = std::move(now);
   }
