@@ -408,6 +408,10 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
     if (is_cache(group)) stores.insert(group.name);
   std::string where = "The slowest requests wait for " + awaited(hop) + ".";
   if (slow && traced == nullptr && !slow->callee.group.empty()) where = describe_distance(*slow);
+  else if (const world::Group& lock = slowest_hop(load, hop);
+           slow && slow->locked_share > 0.5 && lock.contract.offer.is_lock())
+    where = "The slowest requests wait for " + awaited(lock) + "." +
+            describe_wait(load.system, hop, lock);
   else if (is_users(hop))
     where = "The slowest requests spend their time between the users and the servers.";
   else if (const world::Group& users = slowest_users(load);

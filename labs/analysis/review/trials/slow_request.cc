@@ -53,8 +53,11 @@ std::optional<SlowRequest> trace_next_requests(Experiment experiment, const Load
     else slow.shares[header.nodes[node - 1].group] += share;
   }
   add_slowest_connection(trace, header.nodes, slow);
-  slow.queued_share = seconds(trace.division[static_cast<std::size_t>(requests::Cause::queue)]) /
-                      seconds(closest->took);
+  const auto share_of = [&](requests::Cause cause) {
+    return seconds(trace.division[static_cast<std::size_t>(cause)]) / seconds(closest->took);
+  };
+  slow.queued_share = share_of(requests::Cause::queue);
+  slow.locked_share = share_of(requests::Cause::lock);
   return slow;
 }
 
