@@ -31,8 +31,8 @@ std::string lasting_errors(const Impact& impact) {
 std::pair<Harm, std::string> notice_of(const LoadResult& calm, const Trial& trial) {
   const Impact& impact = trial.impact;
   if (!impact.recovery)
-    return {Harm::severe,
-            (impact.onset > core::Duration{} ? "later: " : "") + lasting_errors(impact)};
+    return {Harm::severe, (impact.onset > core::Duration{} || impact.gets_worse ? "later: " : "") +
+                              lasting_errors(impact)};
   if (trial.loss && trial.loss->lost > 0)
     return {Harm::severe, strings::format_count(trial.loss->lost, "write") + " lost"};
   if (impact.backlog) return {Harm::severe, "backlog grows"};
@@ -40,9 +40,10 @@ std::pair<Harm, std::string> notice_of(const LoadResult& calm, const Trial& tria
   if (impact.recovery > core::Duration{})
     return {Harm::some, wording::time(*impact.recovery) + " of errors"};
   if (impact.slow_tail) return {Harm::some, "stays slow"};
-  const double p99 = latency_ms(impact.outcome.all, 0.99);
-  if (std::isfinite(p99) && p99 > 1.5 * latency_ms(calm.outcome.all, 0.99) + 20)
-    return {Harm::some, "p99 " + wording::milliseconds(p99)};
+  for (const auto& [name, share] : {std::pair{"p99 ", 0.99}, {"median ", 0.5}})
+    if (const double ms = latency_ms(impact.outcome.all, share);
+        std::isfinite(ms) && ms > 1.5 * latency_ms(calm.outcome.all, share) + 20)
+      return {Harm::some, name + wording::milliseconds(ms)};
   const auto is_behind = [](const outcome::Subscription& messages) {
     return 2 * messages.processed < messages.published;
   };

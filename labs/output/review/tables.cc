@@ -102,14 +102,15 @@ Table faults_table(const Report& report) {
   Table table{"Detection and recovery",
               {"fault", "users notice", "detection", "recovery", "writes lost"}};
   for (const FaultResult& fault : report.faults) {
-    const auto time = [&](const std::optional<core::Duration>& length, const char* otherwise) {
+    const auto time = [&](const std::optional<core::Duration>& length, const char* if_zero,
+                          const char* otherwise) {
       if (!length) return figure(otherwise, fault.run, Tone::muted);
-      return figure(length->count() == 0 ? "at once" : wording::time(*length), fault.run);
+      return figure(length->count() == 0 ? if_zero : wording::time(*length), fault.run);
     };
     table.rows.push_back({{fault_title(fault)},
                           notice_cell(fault),
-                          time(fault.detection, "no reaction"),
-                          time(fault.recovery, "needs repair"),
+                          time(fault.detection, "at once", "no reaction"),
+                          time(fault.recovery, "no outage", "needs repair"),
                           lost_writes_cell(fault)});
   }
   return table;

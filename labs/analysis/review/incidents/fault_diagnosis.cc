@@ -155,7 +155,8 @@ std::string describe_harm(const Impact& impact) {
     return "the backlog of " + wording::group(impact.backlog->subscriber) + " grows";
   const Failures failures = worst_failures(impact.outcome);
   if (failures.requests.failed == 0) return "requests pile up";
-  if (impact.onset == core::Duration{}) return failures.clause();
+  if (impact.onset == core::Duration{})
+    return (impact.gets_worse ? "in time " : "") + failures.clause();
   return "after " + wording::time(impact.onset) + ", " + failures.clause();
 }
 

@@ -169,6 +169,7 @@ void follow_partial_outage(Experiment& experiment, const Baseline& baseline, cor
       measure_window(experiment, baseline.design, 2 * baseline.quiet).outcome;
   experiment.set_pace(pace);
   if (!is_worse(end, impact.outcome)) return;
+  impact.gets_worse = end.all.failed_share() > 2 * impact.outcome.all.failed_share();
   impact.outcome = end;
   for (const auto& [name, share] : excess_failures(end, baseline))
     impact.downtimes[name].lasting_share = std::max(impact.downtimes[name].lasting_share, share);

@@ -173,6 +173,32 @@ TEST(FaultTable, HasTheSameOutageAsTheVerdictOnAvailability) {
       << summary_of(report);
 }
 
+TEST(FaultTable, ShowsASlowerMedianBesideALongTail) {
+  const Report report = run_review(
+      small_design("",
+                   api("on.view = 'pay.charge'") +
+                       "{ name = 'pay', kind = 'service', on.charge = 'wait exponential(80ms)' }",
+                   {{"load", "20/s"}}),
+      {.is_thorough = true, .tries_fixes = false});
+  const auto slow = std::ranges::find_if(report.faults, [](const FaultResult& fault) {
+    return fault.target == "pay" && fault.type == FaultType::slow;
+  });
+  ASSERT_NE(slow, report.faults.end());
+  EXPECT_TRUE(slow->notice.starts_with("median ")) << slow->notice;
+}
+
+TEST(FaultTable, SaysThatACacheHidesMostOfAnOutageAtFirst) {
+  const Report report = quick_review(
+      small_design("keys.count = 500",
+                   api("on.view = 'db.get via hot'") +
+                       "{ name = 'hot', kind = 'cache', count = 2, settings.ttl = '5m' }, "
+                       "{ name = 'db', kind = 'database', preload = 500 }",
+                   {{"load", "200/s"}, {"survive", "one node"}}));
+  EXPECT_EQ(std::ranges::find(report.faults, "db", &FaultResult::target)->notice,
+            "later: all down");
+  EXPECT_TRUE(program::has(summary_of(report), "in time 100 %")) << summary_of(report);
+}
+
 TEST(FaultTable, ShowsWhatOnlyThePeakCannotSurvive) {
   const Report report = quick_review(small_design(
       "",
