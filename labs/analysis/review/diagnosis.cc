@@ -58,11 +58,17 @@ std::string awaited(const world::Group& group) {
 
 // A request waits in a queue for the work of a timer, and more time is no cure for that.
 core::Duration longest_work_of_requests(world::System system) {
-  for (const Period& timer : timers_of(system))
-    for (world::Group& group : system.groups)
-      std::erase_if(group.settings, [&](const auto& setting) {
-        return group.name == timer.group && setting.first == timer.setting;
-      });
+  const auto is_sent = [](const world::Group&, const CallGraph::Visit& visit) {
+    return visit.is_from_users && visit.offered_rate > 0;
+  };
+  const HandlerNames of_jobs = handlers_behind(system, all_jobs()),
+                     of_users = handlers_behind(system, is_sent);
+  for (world::Group& group : system.groups)
+    for (const auto& handler : of_jobs)
+      if (handler.first == group.name && !of_users.contains(handler))
+        std::erase_if(group.settings, [&](const auto& setting) {
+          return setting.first == std::string(handlers::kSettingPrefix) + handler.second;
+        });
   return longest_work(system);
 }
 
@@ -239,6 +245,35 @@ Cause diagnose_backlog(const LoadResult& load) {
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
 }
 
+// No node is saturated on average.
+Cause diagnose_errors(const LoadResult& load) {
+  const bool fails = load.failures.requests.failed > 0;
+  const world::Group& hop = slowest_hop(load, slowest_users(load));
+  const std::string timeout = describe_short_timeout(load);
+  const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
+  Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
+              .suspects = all_groups(load.system)};
+  std::string& sentence = cause.weakness.sentence;
+  sentence += fails ? load.failures.clause() +
+                          wording::because(is_explained ? "" : load.failures.requests.reason) +
+                          timeout
+                    : "requests pile up, although no node is saturated.";
+  if (const std::string hot_row = describe_hot_row(load, hop); !hot_row.empty()) {
+    sentence += hot_row;
+  } else if (hop.name == load.contended_store) {
+    sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
+                ". Look for a key that they all change.";
+  } else if (!fails || hop.contract.offer.is_lock()) {
+    sentence += " They wait for " + awaited(hop) + ".";
+  } else if (const Busiest& full = load.busiest_in_outage;
+             timeout.empty() && full.utilization >= kSaturated) {
+    sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";
+    cause.weakness.type = Type::bottleneck;
+    cause.weakness.group = full.group;
+  }
+  return cause;
+}
+
 }  // namespace
 
 std::vector<std::string> all_groups(const world::System& system) {
@@ -336,23 +371,7 @@ Cause diagnose_overload(const LoadResult& load) {
                              " publishes messages more slowly than they are committed. Look for a "
                              "slow or distant broker.",
                          run}};
-  if (busiest.utilization < kNearlyFull) {
-    const world::Group& hop = slowest_hop(load, slowest_users(load));
-    std::string sentence = at + "requests pile up, although no node is saturated.";
-    const std::string timeout = describe_short_timeout(load);
-    const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
-    if (fails)
-      sentence = at + load.failures.clause() +
-                 wording::because(is_explained ? "" : load.failures.requests.reason) + timeout;
-    if (const std::string hot_row = describe_hot_row(load, hop); !hot_row.empty())
-      sentence += hot_row;
-    else if (hop.name == load.contended_store)
-      sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
-                  ". Look for a key that they all change.";
-    else if (!fails || hop.contract.offer.is_lock())
-      sentence += " They wait for " + awaited(hop) + ".";
-    return {.weakness = {Type::errors, "", sentence, run}, .suspects = all_groups(load.system)};
-  }
+  if (busiest.utilization < kNearlyFull) return diagnose_errors(load);
   // A leader is meant to be busier than its followers.
   if (busiest.group_utilization < kComfortable && load.system.find(busiest.group)->kind->works)
     return {.weakness = {Type::hot_spot, busiest.group,

@@ -402,4 +402,15 @@ Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome)
   return groups.empty() ? Busiest{} : std::ranges::max(groups, {}, blame);
 }
 
+Busiest busiest_while_failing(const Experiment& experiment, const outcome::Outcome& outcome) {
+  constexpr core::Duration kSecond = std::chrono::seconds(1);
+  core::Time worst = outcome.from;
+  std::uint64_t most = 0;
+  for (core::Time from = outcome.from; from + kSecond <= outcome.until; from += kSecond)
+    if (const std::uint64_t failed = experiment.requests(from, from + kSecond).failed;
+        failed > most)
+      std::tie(worst, most) = std::pair(from, failed);
+  return busiest_of(experiment.system(), experiment.account().between(worst, worst + kSecond));
+}
+
 }  // namespace review

@@ -77,5 +77,7 @@ struct Busiest {
 };
 Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group);
 Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome);
+// In the second in which most requests have failed.
+Busiest busiest_while_failing(const Experiment& experiment, const outcome::Outcome& outcome);
 
 }  // namespace review

@@ -19,6 +19,7 @@ struct LoadResult {
   Tail tail{};
   QueueTrend queue{};
   Busiest busiest{};
+  Busiest busiest_in_outage{};  // If too many requests fail, and no node is full on average.
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
   std::string refusing_broker{};  // It makes a relay drop messages, which no user notices.

@@ -9,6 +9,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
     {"requests-queue-for-a-lock", "latency", "wait for a lock at `locks`"},
+    {"job-takes-a-worker-for-seconds", "load latency", "At those times, the CPU of `api`"},
     {"work-rises-slowly", "", "getting slower"},
     {"history-fills-the-quota", "load", "all that fits"},
     {"lag-behind-a-full-rescan", "", "for `poller`"},
