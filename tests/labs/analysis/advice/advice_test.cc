@@ -262,6 +262,18 @@ TEST(Advise, AGlobalCatalogGetsACacheInEachRegion) {
   EXPECT_EQ(system.find("cache")->place.size(), 3u);
 }
 
+TEST(Advise, ACacheDoesNotOutwaitAFailover) {
+  const Advice given = unreviewed_advice({{"load", "100/s, 1 % writes"},
+                                          {"users", "Virginia and Ireland"},
+                                          {"survive", "one node, within 5 s"}});
+  ASSERT_NE(system_in(given.candidates[0]).find("cache"), nullptr);
+  review::Design design = review::read_design("cached", given.candidates[0].text);
+  design.assumptions.soak_events = 0;
+  const review::Report report =
+      review::run_review(design, {.is_thorough = false, .tries_fixes = false});
+  EXPECT_TRUE(report.passes()) << unmet_requirements(report);
+}
+
 TEST(Advise, TransactionsUnderAModestLoadGetAReplicatedDatabase) {
   const Advice given = advice::advise(
       {{"load", "30/s, 50 % writes"}, {"consistency", "serializable"}, {"survive", "one zone"}},
