@@ -6,10 +6,16 @@
 namespace review {
 namespace {
 
+// The nodes of a timer share the key of a tick, but those that fail to create it do nothing at all.
+bool is_private(const DataUse& use) {
+  return use.has_private_key() || (use.function == core::Function::create &&
+                                   use.timing == DataUse::Timing::timer && use.has_new_keys());
+}
+
 // Its order among other requests makes a difference to one of them. Two that only add do not conflict.
 bool conflicts(const DataUses& uses, const DataUse& use) {
   return !use.is_volatile() && std::ranges::any_of(uses, [&](const DataUse& other) {
-    const bool are_private = use.has_private_key() && other.has_private_key();
+    const bool are_private = is_private(use) && is_private(other);
     return !are_private && other.meets(use) &&
            ((use.depends_on_value() && other.writes()) ||
             (use.writes() && other.depends_on_value()));
