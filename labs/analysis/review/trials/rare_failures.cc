@@ -107,6 +107,20 @@ core::Distribution with_frequent_extreme(const core::Distribution& time, double 
 
 }  // namespace
 
+std::string gap_in_retries(const std::vector<LoadResult>& windows) {
+  const std::vector<outcome::Subscription>& all = windows.front().outcome.subscriptions;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    std::vector<double> failed;
+    for (const LoadResult& window : windows)
+      failed.push_back(static_cast<double>(window.outcome.subscriptions.at(i).failed));
+    if (const double halfway = failed[failed.size() / 2 - 1];
+        std::ranges::is_sorted(failed) && halfway > 0 && failed.back() > 1.25 * halfway + 20)
+      return "But ever more messages for " + wording::group(all[i].subscriber) +
+             " fail again and again. Let it give up on a message after some attempts.";
+  }
+  return "";
+}
+
 std::vector<std::string> raise_small_chances(Experiment& experiment, double least) {
   std::vector<std::string> names;
   for (const OwnSetting& setting : own_settings(experiment.system(), core::LateEffect::chance)) {
@@ -131,8 +145,13 @@ Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
   const std::vector<std::string> raised = raise_small_chances(experiment, 0.005);
   const core::Duration length =
       from_seconds(std::clamp(kRequestsInWindow / experiment.rate(), 1.0, 120.0));
-  for (int i = 0; i < windows; ++i) {
+  // Retries level off once messages are given up, so a rise must last three times as long.
+  std::vector<LoadResult> samples;
+  std::string rising;
+  for (int i = 0; i < (rising.empty() ? windows : 3 * windows); ++i) {
     const LoadResult window = measure_window(experiment, design, length);
+    if (i % 4 == 2) samples.push_back(window);
+    if (samples.size() >= 4) rising = gap_in_retries(samples);
     if (const std::string harm = lasting_harm(design, usual, window); !harm.empty())
       return {(raised.empty() ? "But in a longer run, "
                               : "But a rare failure may do lasting harm. With a higher " +
@@ -140,7 +159,7 @@ Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
                   harm,
               window.point.run};
   }
-  return {};
+  return rising.empty() ? Doubt{} : Doubt{rising, samples.back().point.run};
 }
 
 Doubt gap_in_undos(Experiment experiment, const Design& design) {

@@ -5,6 +5,10 @@
 
 namespace review {
 
+// A few messages that can never succeed make no backlog that would show. Their retries do, in these
+// successive windows.
+std::string gap_in_retries(const std::vector<LoadResult>& windows);
+
 // To up to three times their value, and no less than `least`. Returns the names of those settings.
 std::vector<std::string> raise_small_chances(Experiment& experiment, double least);
 // What they can set off, and what to do. Empty if they stay harmless.

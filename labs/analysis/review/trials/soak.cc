@@ -117,21 +117,6 @@ std::string gap_in_shared_keys(const world::System& system, const Inflows& inflo
   return at_peak ? "But at the peak, " + at_peak->clause + ". Raise that limit." : "";
 }
 
-// A few messages that can never succeed make no backlog that would show. Their retries do.
-std::string gap_in_retries(const std::vector<LoadResult>& windows) {
-  const std::vector<outcome::Subscription>& all = windows.front().outcome.subscriptions;
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    std::vector<double> failed;
-    for (const LoadResult& window : windows)
-      failed.push_back(static_cast<double>(window.outcome.subscriptions[i].failed));
-    if (const double halfway = failed[failed.size() / 2 - 1];
-        std::ranges::is_sorted(failed) && halfway > 0 && failed.back() > 1.25 * halfway + 20)
-      return "But ever more messages for " + wording::group(all[i].subscriber) +
-             " fail again and again. Let it give up on a message after some attempts.";
-  }
-  return "";
-}
-
 std::string gap_in_trends(const Gauges& gauges, const std::vector<LoadResult>& windows) {
   if (const auto rising = gauges.rising(); !rising.empty())
     return "But " + wording::group(rising[0].name) + " of " + wording::group(rising[0].group) +
