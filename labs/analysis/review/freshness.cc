@@ -42,13 +42,24 @@ bool is_polled(const DataUses& uses, const DataUse& message) {
          });
 }
 
+// For which a cache that writes back keeps a confirmed write to itself.
+core::Duration time_in_buffer(const world::Group& cache) {
+  core::Duration longest{};
+  for (const core::SettingInfo& setting : cache.kind->settings)
+    if (core::Duration time{}; cache.contract.writes_back &&
+                               setting.late_effect == core::LateEffect::deferral &&
+                               core::parse(setting_of(cache, setting.name), time))
+      longest = std::max(longest, time);
+  return longest;
+}
+
 struct Delay {
   core::Duration time{};
   std::vector<std::string> groups{};  // That add to it.
 };
 
 // A subscriber's lag is counted from its own message. That may be sent by another subscriber, which lags
-// too, or by a timer that polls for work.
+// too, or by a timer that polls for work, or wait for a cache to write back.
 Delay longest_delay_before(Examination& examination, const std::string& subscriber) {
   const DataUses uses = trace_data(examination.design().system);
   const auto delivers = [](const Hop& hop) { return hop.caller->contract.offer.is_topic(); };
@@ -58,6 +69,11 @@ Delay longest_delay_before(Examination& examination, const std::string& subscrib
     Delay delay;
     if (is_polled(uses, message)) delay = {message.period, {wording::group(message.origin->name)}};
     for (const Hop& hop : std::span(message.path).first(message.path.size() - 1)) {
+      if (const core::Duration buffered = time_in_buffer(*hop.callee);
+          buffered > core::Duration{}) {
+        delay.time += buffered;
+        delay.groups.push_back(wording::group(hop.callee->name));
+      }
       if (!delivers(hop)) continue;
       delay.time += longest_lag(examination, *hop.callee);
       delay.groups.push_back(wording::group(hop.callee->name));
