@@ -15,6 +15,7 @@ using Harm = FaultResult::Harm;
 std::string lasting_errors(const Impact& impact) {
   const outcome::Requests& all = impact.outcome.all;
   if (all.failed == 0) return "overloaded";
+  if (impact.needs_job) return "errors during a job";
   if (all.failed_share() > 0.97) return "all down";
   std::vector<std::string> down;
   std::uint64_t explained = 0;  // Failures.

@@ -155,6 +155,7 @@ std::string describe_harm(const Impact& impact) {
     return "the backlog of " + wording::group(impact.backlog->subscriber) + " grows";
   const Failures failures = worst_failures(impact.outcome);
   if (failures.requests.failed == 0) return "requests pile up";
+  if (impact.needs_job) return "some " + failures.name + " fail whenever a timer runs";
   if (impact.onset == core::Duration{})
     return (impact.gets_worse ? "in time " : "") + failures.clause();
   return "after " + wording::time(impact.onset) + ", " + failures.clause();

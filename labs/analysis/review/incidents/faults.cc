@@ -25,6 +25,7 @@ std::optional<core::Duration> detection_time(const Experiment& experiment, const
 
 void set_lasting(Impact& impact, const Baseline& baseline, const outcome::Outcome& end) {
   impact.recovery.reset();
+  impact.needs_job = false;
   impact.outcome = end;
   impact.busiest = busiest_of(baseline.calm.system, end);
   for (const auto& [name, share] : excess_failures(end, baseline))
@@ -92,13 +93,16 @@ void check_headroom(Experiment& experiment, const Baseline& baseline, core::Time
   add_job_backlogs(experiment, baseline.design, load);
   impact.fallback = failing_action(load.system, load.actions, 0.1);
   if (load.point.holds && load.worst_job.all.failed > 10 + 3 * baseline.job_failures &&
-      is_worse(load.worst_job, baseline.calm.outcome))
+      is_worse(load.worst_job, baseline.calm.outcome)) {
     set_lasting(impact, baseline, load.worst_job);
+    impact.needs_job = true;
+  }
   if (load.point.holds) return;
   const bool piles_up = load.queue.rises();
   impact.busiest = load.busiest;
   if (is_worse(load.outcome, baseline.calm.outcome)) {
     set_lasting(impact, baseline, load.outcome);
+    impact.needs_job = load.outcome.from == load.worst_job.from;
   } else if (piles_up && load.queue.subscription) {
     impact.backlog = load.queue.subscription;
   } else if (piles_up && !load.queue.relay.empty() && load.over_limit.empty()) {

@@ -51,8 +51,9 @@ struct Impact {
   // If the repair has done more harm than the fault: when it came. The recovery is then that from the repair.
   std::optional<core::Duration> repaired_after{};
   std::optional<outcome::Subscription> backlog{};  // It goes on growing.
-  std::string stopped_job{};                       // A group whose timer no longer does its work.
-  std::string fallback{};  // An optional step that goes on failing, in words.
+  bool needs_job = false;     // Its lasting failures come only while a timer runs.
+  std::string stopped_job{};  // A group whose timer no longer does its work.
+  std::string fallback{};     // An optional step that goes on failing, in words.
   std::string unmissed{};  // A group that others need and that is gone, although nothing fails yet.
   Doubt later_risk{};      // What may still go wrong before the repair. It begins with "But".
   std::string late_subscriber{};    // One that has taken longer to resume than it may,

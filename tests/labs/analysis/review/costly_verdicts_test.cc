@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"survivors-meet-a-rare-job", "survive", "whenever a timer runs"},
     {"rough-tail-just-above-its-limit", "", "may meet it"},
     {"cache-warms-for-a-whole-ttl", "", "with warm caches"},
     {"idle-timer-beside-a-growing-table", "load latency", "after the writes of"},
