@@ -97,6 +97,8 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
   std::optional<Impact> worse;
   for (const Experiment& moment : baseline.before_expiry)
     if (!worse) worse = long_outage_at(moment, baseline, fault);
+  for (const Experiment& phase : baseline.in_release)
+    if (!worse) worse = long_outage_at(phase, baseline, fault);
   const core::Duration cycle = longest_cycle(baseline.design.system),
                        spare = within - *impact.outage();
   const bool is_election = fault.type == FaultType::node_dies &&

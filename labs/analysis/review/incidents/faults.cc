@@ -10,6 +10,7 @@
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
+#include "mechanisms/interfaces/endpoint/versions.h"
 
 namespace review {
 namespace {
@@ -177,6 +178,26 @@ void follow_partial_outage(Experiment& experiment, const Baseline& baseline, cor
   impact.outcome = end;
   for (const auto& [name, share] : excess_failures(end, baseline))
     impact.downtimes[name].lasting_share = std::max(impact.downtimes[name].lasting_share, share);
+}
+
+bool is_being_released(const world::Group& group) {
+  return number_of(group, versions::kWantedSetting) > 1;
+}
+
+// A node that restarts for its new version is no spare. Each phase begins when some node changes its role.
+std::vector<Experiment> phases_of_release(Experiment experiment, const Design& design) {
+  constexpr std::size_t kMaxPhases = 8;
+  warm_up(experiment, design);
+  std::vector<Experiment> phases{experiment};
+  experiment.set_pace({.ceiling = 20});
+  const core::Time end = experiment.now() + 2 * kLongestPatience;
+  const std::uint64_t last_event = experiment.world().event_count() + kBriefEffort.events;
+  while (phases.size() < kMaxPhases && experiment.now() < end &&
+         experiment.world().event_count() < last_event) {
+    experiment.run_for(1s);
+    if (has_adapted(experiment, phases.back())) phases.push_back(experiment);
+  }
+  return phases;
 }
 
 bool takes_locks(const world::Group& group) {
@@ -411,6 +432,8 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
     if (const core::Duration wait = users_began + ttl.length - warm->now();
         wait > 0s && wait < design.assumptions.longest_run)
       run_lightly_for(before_expiry.emplace_back(*warm), wait);
+  if (design.requirements.survival && std::ranges::any_of(design.system.groups, is_being_released))
+    in_release = phases_of_release(Experiment(runner, design, required), design);
 }
 
 void inject(Experiment& experiment, const Fault& fault) {

@@ -19,6 +19,7 @@ struct Baseline {
   const Design& design;
   std::optional<Experiment> warm;
   std::vector<Experiment> before_expiry;  // For each TTL: when the first cached values reach it.
+  std::vector<Experiment> in_release;     // At the start of each of its first phases.
   LoadResult calm;
   std::vector<Period> jobs;         // As in LoadResult.
   std::uint64_t job_failures = 0;   // In its `worst_job`.

@@ -10,6 +10,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
     {"survivors-meet-a-rare-job", "survive", "whenever a timer runs"},
+    {"node-dies-during-a-canary", "survive", "during the release"},
     {"rough-tail-just-above-its-limit", "", "may meet it"},
     {"cache-warms-for-a-whole-ttl", "", "with warm caches"},
     {"idle-timer-beside-a-growing-table", "load latency", "after the writes of"},
