@@ -107,23 +107,33 @@ bool has_only_copy(const DataUses& uses, const DataUse& write) {
          });
 }
 
+// Some transaction changes both keys.
+bool belong_together(const DataUses& uses, const DataUse& one, const DataUse& other) {
+  for (const DataUse& first : uses)
+    for (const DataUse& second : uses)
+      if (first.writes() && second.writes() && first.request == second.request &&
+          first.step == second.step && first.meets(one) && second.meets(other))
+        return true;
+  return false;
+}
+
 // One request makes the same update in two places, and no transaction ties them together.
 bool has_twin(const DataUses& uses, const DataUse& one) {
   return std::ranges::any_of(uses, [&](const DataUse& other) {
-    if (other.request != one.request || other.step == one.step || other.function != one.function ||
+    if (other.request != one.request || other.step == one.step || !other.writes() ||
         other.is_volatile() || other.meets(one) || other.service == one.store ||
         one.service == other.store)
       return false;
     const bool is_same =
-        one.function == Function::put
-            ? (mentions(one.value, "{value}") && mentions(other.value, "{value}")) ||
-                  (one.key == other.key && one.value == other.value)
-            : one.key == other.key && one.value == other.value;
+        one.function == other.function &&
+        (one.function == Function::del || (one.key == other.key && one.value == other.value) ||
+         (one.function == Function::put && mentions(one.value, "{value}") &&
+          mentions(other.value, "{value}")));
     // A subscriber tries until it has succeeded, which harms only what counts twice.
     if (one.timing != Timing::awaited || other.timing != Timing::awaited)
       return is_same && one.timing != Timing::awaited &&
              (one.function == Function::add || one.function == Function::append);
-    return is_same && is_read_again(uses, other);
+    return (is_same || belong_together(uses, one, other)) && is_read_again(uses, other);
   });
 }
 
