@@ -6,6 +6,7 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/isolation.h"
+#include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
@@ -268,7 +269,7 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
     doubts.push_back(*timeout);
   for (const auto find :
        {loss_before_read, stale_cache, gap_in_isolation, late_overwrite, copy_of_stale_read,
-        late_attempt, late_write_before_check, moved_key, fallback_around_read})
+        late_attempt, late_write_before_check, moved_key, fallback_around_read, visible_overwrite})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;

@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/blind_spots/alternatives.h"
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
@@ -514,6 +515,7 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   if (const auto choice = choice_not_to_write(system)) spots.push_back(*choice);
   for (const DataUse& use : trace_data(system))
     if (const auto buffered = loss_in_buffers(use)) spots.push_back(*buffered);
+  std::ranges::move(harmful_overwrites(system), std::back_inserter(spots));
   std::ranges::move(losses_between_steps(system), std::back_inserter(spots));
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;

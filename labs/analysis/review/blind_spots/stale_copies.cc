@@ -77,19 +77,11 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   });
 }
 
-// A log holds up a partition until its message is done. Other brokers hand out the next one.
-bool arrives_in_order(const DataUse& use) {
-  return std::ranges::none_of(use.path, [](const Hop& hop) {
-    return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
-           !hop.callee->kind->descriptor.keeps_order;
-  });
-}
-
 bool overwrites_from_message(const DataUse& write) {
   return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
          write.function == core::Function::put && !write.is_volatile() &&
          !write.has_private_key() && mentions(write.value, "{") &&
-         !(write.is_marked() && arrives_in_order(write));
+         !(write.is_marked() && write.arrives_in_order());
 }
 
 bool reads_changing_key(const DataUses& uses, const DataUse& read) {
@@ -354,7 +346,7 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
              (other.timing == DataUse::Timing::awaited ||
               (other.function != core::Function::add && !other.meets(write)));
     };
-    if ((group_that_can_overtake(write) != nullptr || !arrives_in_order(write)) &&
+    if ((group_that_can_overtake(write) != nullptr || !write.arrives_in_order()) &&
         std::ranges::any_of(uses, is_other_copy) && std::ranges::none_of(uses, repairs))
       return spot_at(write,
                      "overwrites a newer " + wording::group(write.key) +

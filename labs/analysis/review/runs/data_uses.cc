@@ -395,6 +395,13 @@ bool DataUse::precedes(const DataUse& later) const {
          std::ranges::all_of(std::span(path).subspan(fork), &Hop::is_awaited);
 }
 
+bool DataUse::arrives_in_order() const {
+  return std::ranges::none_of(path, [](const Hop& hop) {
+    return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
+           !hop.callee->kind->descriptor.keeps_order;
+  });
+}
+
 bool DataUse::stores_count() const {
   return function == Function::put && value == kNewNumber && !has_new_keys() && !is_guarded() &&
          !action.fenced;

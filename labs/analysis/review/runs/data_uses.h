@@ -71,6 +71,11 @@ struct DataUse {
   }
   bool reads() const { return function == core::Function::get || searches(); }
   bool writes() const { return core::is_store_function(function) && !reads(); }
+  // A message that goes through an outbox is part of the write before it.
+  bool has_effect() const {
+    return step.position > 0 &&
+           (writes() || (function == core::Function::send && action.via.empty()));
+  }
   bool depends_on_value() const {
     return reads() || function == core::Function::create || function == core::Function::cas ||
            action.limit;
@@ -79,6 +84,8 @@ struct DataUse {
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   // Also if a timer has sent that message.
   bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }
+  // A log holds up a partition until its message is done. Other brokers hand out the next one.
+  bool arrives_in_order() const;
   bool is_marked() const { return !mark.empty(); }
   bool is_guarded() const { return !guards.empty(); }
   bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }

@@ -1,5 +1,6 @@
 // The doubts that follow from the handlers and the settings, without any run.
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
@@ -134,9 +135,9 @@ TEST(ReadModel, MustNotCopyAnOldValue) {
 }
 
 bool loses_between_steps(const std::string& handlers) {
-  return !losses_between_steps(
-              small_design("", api(handlers) + "{ name = 'db', kind = 'database' }", {}).system)
-              .empty();
+  const world::System system =
+      small_design("", api(handlers) + "{ name = 'db', kind = 'database' }", {}).system;
+  return !losses_between_steps(system).empty() || !harmful_overwrites(system).empty();
 }
 
 TEST(Undo, WipesOutOthersUnlessItChecksItsOwnKey) {

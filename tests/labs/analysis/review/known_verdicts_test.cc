@@ -9,6 +9,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
     {"delete-leaves-the-listing", "", "drift apart"},
+    {"save-deletes-first", "", "before it writes the new value"},
     {"feed-behind-a-write-back", "", "for `front`"},
     {"requests-queue-for-a-lock", "latency", "wait for a lock at `locks`"},
     {"job-takes-a-worker-for-seconds", "load latency", "At those times, the CPU of `api`"},

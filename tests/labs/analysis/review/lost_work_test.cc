@@ -1,5 +1,6 @@
 // Writes that a handler loses, although no store does. Each is tried beside a twin that is sound.
 #include "labs/analysis/review/blind_spots/blind_spots.h"
+#include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "tests/labs/analysis/review/designs.h"
@@ -41,6 +42,76 @@ TEST(Poller, MustDeleteOnlyTheRowsThatItHasProcessed) {
       program::has(doubt("on.every-2s = '" + process + "; " + sweep + "'"), "have come since"));
   EXPECT_TRUE(program::has(doubt("on.every-2s = '" + process + "', on.every-9s = '" + sweep + "'"),
                            "have come since"));
+}
+
+TEST(Clearing, MustComeAfterTheCopyAndNotBesideIt) {
+  const auto doubt = [](const std::string& steps) {
+    return first_doubt(
+        "on.order = 'db.put todo:{id} {value}', on.every-1s = 'db.scan todo:; " + steps + "'",
+        "{ name = 'ship', kind = 'service', on.send = 'db.put shipped:{key} 1' }, " +
+            std::string(kOneStore));
+  };
+  EXPECT_EQ(doubt("ship.send {item} each; db.delete {item} each"), "none");
+  for (const char* const steps : {"ship.send {item} each & db.delete {item} each",
+                                  "db.delete {item} each & ship.send {item} each",
+                                  "db.delete {item} each; ship.send {item} each",
+                                  "db.put done:{item} 1 each & db.delete {item} each"})
+    EXPECT_TRUE(program::has(doubt(steps), "before it has stored the copy")) << steps;
+}
+
+TEST(Clearing, MustNotWipeOutWhatCameAfterItsRead) {
+  const auto doubt = [](const std::string& checkout) {
+    return first_doubt("on.add = 'db.append cart:{key} {id}', on.checkout = '" + checkout + "'",
+                       "{ name = 'db', kind = 'raft' }");
+  };
+  const std::string read = "db.get cart:{key}; ", order = "db.put order:{id} {result}";
+  EXPECT_EQ(doubt("db.delete cart:{key}"), "none");
+  EXPECT_EQ(doubt(read +
+                  "db.txn expect cart:{key} {result} put order:{id} {result} put cart:{key} empty"),
+            "none");
+  EXPECT_TRUE(program::has(doubt(read + order + "; db.delete cart:{key}"), "written since"));
+  EXPECT_TRUE(program::has(doubt(read + "db.txn put order:{id} {result} put cart:{key} empty"),
+                           "written since"));
+  EXPECT_TRUE(
+      program::has(doubt(read + order + " & db.delete cart:{key}"), "before it has stored"));
+}
+
+TEST(Clearing, MustNotLeaveAKeyWithoutItsOldOrNewValue) {
+  const auto has_gap = [](const std::string& save) {
+    return program::has(first_doubt("on.save = '" + save + "'"), "before it writes the new value");
+  };
+  EXPECT_TRUE(has_gap("db.delete doc:{key}; db.put doc:{key} {value}"));
+  EXPECT_TRUE(has_gap("db.put doc:{key} saving; db.put doc:{key} {value}"));
+  EXPECT_FALSE(has_gap("db.put doc:{id} saving; db.put doc:{id} {value}"));
+  EXPECT_FALSE(has_gap("db.create busy:{key}; db.put doc:{key} {value}; db.delete busy:{key}"));
+}
+
+TEST(Subscriber, ThatHasTheOnlyCopyMustGetItsMessagesInOrder) {
+  const auto doubt = [](const std::string& broker, const std::string& save,
+                        const std::string& store) {
+    return first_doubt("on.save = '" + save + "'",
+                       "{ name = 'q', kind = '" + broker +
+                           "' }, { name = 'w', kind = 'service', count = 2, on.'q.saved' = '" +
+                           store + "' }, " + kOneStore);
+  };
+  const std::string publish = "q.publish saved", put = "db.put doc:{key} {value}";
+  EXPECT_TRUE(program::has(doubt("queue", publish, put), "an old message comes again"));
+  EXPECT_EQ(doubt("broker", publish, put), "none");
+  EXPECT_EQ(doubt("queue", publish, "db.put doc:{id} {value}"), "none");
+  EXPECT_TRUE(
+      program::has(doubt("broker", "db.get doc:{key}; q.publish saved {key} {result}+{id}", put),
+                   "read before its message"));
+}
+
+TEST(Default, ThatOverwritesASaveIsAnAnomalyToo) {
+  const auto is_visible = [](const std::string& login) {
+    const Design design = small_design(
+        "", api("on.save = 'db.put', on.view = 'db.get', on.login = '" + login + "'") + kOneStore,
+        {});
+    return visible_overwrite(design.system, Consistency::read_your_writes).has_value();
+  };
+  EXPECT_TRUE(is_visible("db.get; db.put {key} default when {result}="));
+  EXPECT_FALSE(is_visible("db.create {key} default"));
 }
 
 TEST(RowNumbers, MustComeFromACounterThatOnlyRises) {

@@ -1,0 +1,305 @@
+#include "labs/analysis/review/blind_spots/overwrites.h"
+
+#include <algorithm>
+
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/runs/repeats.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
+#include "labs/text/strings.h"
+
+namespace review {
+namespace {
+
+using core::Function;
+using Timing = DataUse::Timing;
+
+// --- Steps that clear a key.
+
+bool clears(const DataUse& use) {
+  return use.step.position > 0 && !use.is_volatile() &&
+         (use.function == Function::del ||
+          (use.function == Function::put && !mentions(use.value, "{")));
+}
+
+bool is_users_write(const DataUse& use) {
+  return is_users(*use.origin) && use.writes() && use.function != Function::del &&
+         !use.action.limit;
+}
+
+// It is a step of a handler that the other one's request passes on its way.
+bool is_on_way_to(const DataUse& step, const DataUse& other) {
+  return step.request == other.request && step.shared_hops(other) + 1 >= step.path.size();
+}
+
+// The steps that pass on what this request has read from the key that it clears. All that follows a
+// scan may be work on its rows.
+std::vector<const DataUse*> copies_before(const DataUses& uses, const DataUse& removal) {
+  std::vector<const DataUse*> copies;
+  for (const DataUse& read : uses) {
+    if (read.request != removal.request || !read.reads() || !read.meets(removal) ||
+        removal.precedes(read))
+      continue;
+    for (const DataUse& copy : uses) {
+      const bool is_work = copy.function == Function::call
+                               ? copy.step.position > 0
+                               : copy.has_effect() && copy.function != Function::del;
+      const bool has_value = copy.source && uses[*copy.source].is_returned_with(read) &&
+                             mentions(copy.value + copy.key, "{result}");
+      const bool has_rows =
+          read.searches() && mentions(removal.key, "{item}") && read.precedes(copy);
+      if (is_work && !copy.is_volatile() && (has_value || has_rows) && &copy != &removal &&
+          (is_on_way_to(copy, read) || is_on_way_to(copy, removal)))
+        copies.push_back(&copy);
+    }
+  }
+  return copies;
+}
+
+// Until its copy is confirmed, that value is only in the memory of one node.
+bool clears_before_copying(const DataUses& uses, const DataUse& removal) {
+  return clears(removal) &&
+         std::ranges::any_of(copies_before(uses, removal), [&](const DataUse* copy) {
+           return copy->shared_hops(removal) < copy->path.size() && !copy->precedes(removal);
+         });
+}
+
+// It moves a value elsewhere, while users go on writing to its key.
+bool clears_more_than_copied(const DataUses& uses, const DataUse& removal) {
+  const auto is_earlier = [&](const DataUse* copy) {
+    return !copy->source || uses[*copy->source].step != removal.step;
+  };
+  const auto changes_it = [&](const DataUse& write) {
+    return is_users_write(write) && write.step != removal.step && !write.has_private_key() &&
+           write.function != Function::create && write.meets(removal);
+  };
+  return clears(removal) && !removal.is_key_guarded() &&
+         std::ranges::any_of(copies_before(uses, removal), is_earlier) &&
+         std::ranges::any_of(uses, changes_it);
+}
+
+// In between, the key has neither its old value nor its new one.
+bool clears_before_writing(const DataUses& uses, const DataUse& removal) {
+  const auto refills_it = [&](const DataUse& write) {
+    return write.request == removal.request && write.step != removal.step && write.writes() &&
+           write.has_same_store(removal) && write.key == removal.key && !write.precedes(removal) &&
+           write.function != Function::del &&
+           (removal.function == Function::del || mentions(write.value, "{"));
+  };
+  const auto saves_there = [&](const DataUse& write) {
+    return is_users_write(write) && write.meets(removal);
+  };
+  return clears(removal) && !removal.has_private_key() && std::ranges::any_of(uses, refills_it) &&
+         std::ranges::any_of(uses, saves_there);
+}
+
+// One scan finds the rows to process, and another one those to delete. Rows may have come between the two.
+bool deletes_unseen_rows(const DataUses& uses, const DataUse& removal) {
+  if (removal.function != Function::del || removal.is_volatile() || removal.key != "{item}" ||
+      !removal.source || !uses[*removal.source].searches())
+    return false;
+  const DataUse& sweep = uses[*removal.source];
+  const auto is_processed = [&](const DataUse& scan) {
+    return std::ranges::any_of(uses, [&](const DataUse& work) {
+      return work.has_effect() && work.function != Function::del && scan.precedes(work) &&
+             std::none_of(&scan + 1, &work, [&](const DataUse& later) {
+               return later.searches() && later.meets(scan);
+             });
+    });
+  };
+  return !is_processed(sweep) && std::ranges::any_of(uses, [&](const DataUse& scan) {
+    return scan.searches() && scan.timing != Timing::awaited && scan.meets(sweep) &&
+           is_processed(scan);
+  });
+}
+
+// --- Steps that replace a value.
+
+bool is_undo(const DataUse& use) {
+  return std::ranges::any_of(use.path,
+                             [](const Hop& hop) { return hop.is_manifold && !hop.is_awaited; });
+}
+
+// The attempts of one request share its keys, and the undo of the first may come after the second.
+bool undoes_later_attempt(const world::System& system, const DataUse& write) {
+  return is_undo(write) && !mentions(write.key, kNewNumber) &&
+         !repeats_of(system, {write.path.begin(), write.path.end() - 1}).empty();
+}
+
+// A handler wipes out what another request has saved, when it takes back
+// its own write or when it takes the key for empty.
+bool wipes_out_others(const world::System& system, const DataUses& uses, const DataUse& write) {
+  if ((write.function != Function::put && write.function != Function::del) || write.is_volatile() ||
+      (write.has_private_key() && !undoes_later_attempt(system, write)) || write.is_key_guarded() ||
+      write.action.fenced)
+    return false;
+  const bool follows_own_read = std::any_of(uses.data(), &write, [&](const DataUse& read) {
+    return read.request == write.request && read.reads() && read.meets(write);
+  });
+  const bool writes_default = write.function == Function::put && follows_own_read &&
+                              write.action.is_conditional() && write.action.uses_result() &&
+                              !mentions(write.value, "{");
+  return (writes_default || is_undo(write)) && std::ranges::any_of(uses, [&](const DataUse& saved) {
+           return &saved != &write && saved.writes() && saved.meets(write) &&
+                  is_users(*saved.origin) &&
+                  (is_undo(write) || mentions(saved.value, "{value}") ||
+                   saved.function == Function::add);
+         });
+}
+
+// It writes back what it has read, but a fallback, a condition or a cache may have stood in for the store.
+bool builds_on_substitute(const DataUses& uses, const DataUse& write) {
+  if (write.function != Function::put || write.is_volatile() || write.has_private_key() ||
+      write.is_key_guarded() || !write.source || !mentions(write.value, "{result}"))
+    return false;
+  const DataUse& read = uses[*write.source];
+  return read.meets(write) &&
+         (!read.action.via.empty() ||
+          std::ranges::any_of(std::span(read.path).subspan(read.shared_hops(write)),
+                              &Hop::is_optional));
+}
+
+// Nothing takes that counter back: no failover, no eviction, no reset and no undo.
+bool only_rises(const DataUses& uses, const DataUse& count) {
+  return !count.is_volatile() && guarantees(*count.store, core::Property::linearizable) &&
+         std::ranges::all_of(uses, [&](const DataUse& write) {
+           return !write.writes() || !write.meets(count) ||
+                  (write.function == Function::add && write.amount() >= 0);
+         });
+}
+
+// The counter that numbers these rows, if two of them can get the same number. Otherwise null.
+const DataUse* unreliable_counter(const DataUses& uses, const DataUse& write) {
+  const DataUse unnumbered{.key = strings::replace_all(write.key, kNewNumber, "")};
+  if (write.function != Function::put || write.is_volatile() || write.is_key_guarded() ||
+      unnumbered.has_private_key())
+    return nullptr;
+  for (const DataUse& count : uses)
+    if (count.function == Function::add && count.request == write.request && write.source &&
+        mentions(write.key, "{result}") && count.meets(uses[*write.source]))
+      return &count;
+  if (!write.counter || !mentions(write.key, kNewNumber) || mentions(write.key, kIdOfChange))
+    return nullptr;
+  const DataUse& count = uses[*write.counter];
+  const auto splits_only_counter = [&](std::string_view placeholder) {
+    return mentions(count.key, placeholder) && !mentions(write.key, placeholder);
+  };
+  return only_rises(uses, count) && count.amount() > 0 &&
+                 std::ranges::none_of(handlers::kPlaceholders, splits_only_counter)
+             ? nullptr
+             : &count;
+}
+
+// Its store lets two nodes change a key at once, and then keeps the change of only one.
+bool may_not_be_merged(const DataUse& write) {
+  if (write.is_volatile() || write.store->copies() == 1 || write.has_private_key()) return false;
+  const core::ConsistencyModes& modes = write.store->kind->descriptor.consistency;
+  return (write.function == Function::add &&
+          has_any_setting(*write.store, modes.without_counters)) ||
+         (write.function == Function::insert && has_any_setting(*write.store, modes.without_sets));
+}
+
+// The message may wait for any time, and others change the key meanwhile.
+bool writes_back_through_message(const DataUses& uses, const DataUse& write) {
+  if (write.function != Function::put || write.is_volatile() || write.has_private_key() ||
+      write.is_key_guarded() || !write.source || !mentions(write.value, "{result}"))
+    return false;
+  const DataUse& read = uses[*write.source];
+  return read.meets(write) &&
+         !std::ranges::all_of(std::span(write.path).subspan(write.shared_hops(read)),
+                              &Hop::is_awaited);
+}
+
+// A queue hands out the next message while an earlier one waits for its second delivery. If the request has
+// stored its value elsewhere too, that only leaves a stale copy.
+bool overwrites_only_copy_late(const DataUses& uses, const DataUse& write) {
+  const auto is_original = [&](const DataUse& other) {
+    return other.request == write.request && other.timing == Timing::awaited && other.writes() &&
+           !other.is_volatile();
+  };
+  const auto differs = [&](const DataUse& other) {
+    return is_users_write(other) && other.meets(write) &&
+           (other.function != write.function || other.value != write.value ||
+            mentions(write.value, "{"));
+  };
+  return write.timing == Timing::message && !write.arrives_in_order() && !write.is_volatile() &&
+         (write.function == Function::put || write.function == Function::del) &&
+         !write.has_private_key() && !write.is_key_guarded() &&
+         !mentions(write.value, "{result}") && std::ranges::none_of(uses, is_original) &&
+         std::ranges::any_of(uses, differs);
+}
+
+std::optional<BlindSpot> harm_of_clearing(const DataUses& uses, const DataUse& use) {
+  const std::string does = (use.function == Function::del ? "deletes " : "resets ") +
+                           (use.key == "{item}" ? "a scanned row" : wording::group(use.key));
+  if (clears_before_copying(uses, use))
+    return spot_at(use,
+                   does + " before it has stored the copy, so a crash between the two loses it",
+                   "Do that last, in a step of its own.");
+  if (clears_before_writing(uses, use))
+    return spot_at(
+        use,
+        does + " before it writes the new value, so it has neither for a while, or after a crash",
+        "Write only the new value.");
+  if (deletes_unseen_rows(uses, use))
+    return spot_at(use, "deletes rows that have come since the scan that processes them",
+                   "Delete only the rows of that scan.");
+  if (clears_more_than_copied(uses, use))
+    return spot_at(
+        use, does + " with whatever was written since it made the copy",
+        "Give each write a key of its own, or clear it in a transaction that expects that value.");
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> harm_of(const world::System& system, const DataUses& uses,
+                                 const DataUse& use) {
+  const std::string key = wording::group(use.key);
+  if (builds_on_substitute(uses, use))
+    return spot_at(use, "overwrites " + key + " even if its old value has not come from the store",
+                   "Read it without a fallback or a cache, or use `append`.");
+  if (wipes_out_others(system, uses, use))
+    return spot_at(use, "can wipe out what another request or attempt has saved in " + key,
+                   is_undo(use) ? "Write it last, so that it needs no `undo`."
+                                : "Write a default with `create`.");
+  if (const DataUse* const count = unreliable_counter(uses, use))
+    return spot_at(use,
+                   "can get the same number twice from " + wording::group(count->key) +
+                       ", and then overwrites the row of another request",
+                   "Use `{id}`, or what an `add` to a linearizable store returns.");
+  if (may_not_be_merged(use))
+    return spot_at(use,
+                   "changes " + key + ", and " + wording::group(use.store->name) +
+                       " keeps only one of two concurrent changes",
+                   "Let that store merge them.");
+  if (writes_back_through_message(uses, use))
+    return spot_at(use,
+                   "overwrites " + key + " with a value that was read before its message was sent",
+                   "Send only the change, and apply it with `append`, `insert` or `add`.");
+  if (overwrites_only_copy_late(uses, use))
+    return spot_at(use, "overwrites a newer " + key + " if an old message comes again",
+                   "Send it through a log, which keeps the messages of a key in order.");
+  return is_undo(use) ? std::nullopt : harm_of_clearing(uses, use);
+}
+
+}  // namespace
+
+std::vector<BlindSpot> harmful_overwrites(const world::System& system) {
+  const DataUses uses = trace_possible_data(system);
+  std::vector<BlindSpot> spots;
+  for (const DataUse& use : uses)
+    if (const auto harm = harm_of(system, uses, use)) spots.push_back(*harm);
+  return spots;
+}
+
+std::optional<BlindSpot> visible_overwrite(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_possible_data(system);
+  for (const DataUse& use : uses) {
+    const auto shows_it = [&](const DataUse& read) { return read.is_answer && read.meets(use); };
+    if (!use.writes() || std::ranges::none_of(uses, shows_it)) continue;
+    if (auto harm = harm_of(system, uses, use)) return harm;
+  }
+  return std::nullopt;
+}
+
+}  // namespace review
