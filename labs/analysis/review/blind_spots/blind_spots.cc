@@ -515,8 +515,8 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   if (const auto choice = choice_not_to_write(system)) spots.push_back(*choice);
   for (const DataUse& use : trace_data(system))
     if (const auto buffered = loss_in_buffers(use)) spots.push_back(*buffered);
-  std::ranges::move(harmful_overwrites(system), std::back_inserter(spots));
   std::ranges::move(losses_between_steps(system), std::back_inserter(spots));
+  std::ranges::move(harmful_overwrites(system), std::back_inserter(spots));
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
     if (const auto spot = doubt_about_write(uses, use)) spots.push_back(*spot);

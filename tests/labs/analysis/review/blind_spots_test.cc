@@ -353,7 +353,8 @@ TEST(Failover, ARareWriteNeedsADurableStore) {
 }
 
 // `api` has the handler `save`, and the queue `q` leads to `worker`.
-std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
+std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms",
+                               decltype(&losses_between_steps) find = losses_between_steps) {
   const Design design = small_design(
       "",
       api("on.save = '" + save + "'") +
@@ -361,8 +362,12 @@ std::string loss_between_steps(const std::string& save, const std::string& work 
           "{ name = 'q', kind = 'queue' }, { name = 'worker', kind = 'service', on.'q.m' = '" +
           work + "' }",
       {});
-  const std::vector<BlindSpot> spots = losses_between_steps(design.system);
+  const std::vector<BlindSpot> spots = find(design.system);
   return spots.empty() ? "none" : spots.front().clause;
+}
+
+std::string overwrite_in(const std::string& save) {
+  return loss_between_steps(save, "work 1ms", harmful_overwrites);
 }
 
 TEST(StepOrder, AMarkOnAnyKeyMustNotComeBeforeItsWork) {
@@ -385,15 +390,15 @@ TEST(StepOrder, AMarkOnAnyKeyMustNotComeBeforeItsWork) {
 }
 
 TEST(StepOrder, AValueMustBeCopiedBeforeItIsReset) {
-  EXPECT_TRUE(program::has(loss_between_steps("db.get c; db.put c 0; db.put old:{id} {result}"),
-                           "resets `c`"));
-  EXPECT_EQ(loss_between_steps("db.get c; db.put old:{id} {result}; db.put c 0"), "none");
+  EXPECT_TRUE(
+      program::has(overwrite_in("db.get c; db.put c 0; db.put old:{id} {result}"), "resets `c`"));
+  EXPECT_EQ(overwrite_in("db.get c; db.put old:{id} {result}; db.put c 0"), "none");
 }
 
 TEST(StepOrder, AWriteMustNotBeBuiltOnACachedValue) {
-  EXPECT_TRUE(program::has(
-      loss_between_steps("db.get {key} via cache; db.put {key} {result}+{value} via cache"),
-      "has not come from the store"));
+  EXPECT_TRUE(
+      program::has(overwrite_in("db.get {key} via cache; db.put {key} {result}+{value} via cache"),
+                   "has not come from the store"));
 }
 
 world::System with_store(const std::string& handlers, const std::string& store = "'database'") {
