@@ -58,6 +58,21 @@ struct Delay {
   std::vector<std::string> groups{};  // That add to it.
 };
 
+// For the timer that takes this step, and for those that have moved its work there.
+Delay polling_delay(const DataUses& uses, const DataUse& step, int timers_left = 4) {
+  Delay delay;
+  if (timers_left == 0 || !is_polled(uses, step)) return delay;
+  for (const DataUse& read : uses)
+    for (const DataUse& write : uses)
+      if (read.reads() && read.precedes(step) && write.request != step.request && write.writes() &&
+          write.function != core::Function::del && write.meets(read))
+        if (Delay earlier = polling_delay(uses, write, timers_left - 1); earlier.time > delay.time)
+          delay = std::move(earlier);
+  delay.time += step.period;
+  delay.groups.push_back(wording::group(step.origin->name));
+  return delay;
+}
+
 // A subscriber's lag is counted from its own message. That may be sent by another subscriber, which lags
 // too, or by a timer that polls for work, or wait for a cache to write back.
 Delay longest_delay_before(Examination& examination, const std::string& subscriber) {
@@ -66,8 +81,7 @@ Delay longest_delay_before(Examination& examination, const std::string& subscrib
   Delay longest;
   for (const DataUse& message : uses) {
     if (!delivers(message.path.back()) || message.store->name != subscriber) continue;
-    Delay delay;
-    if (is_polled(uses, message)) delay = {message.period, {wording::group(message.origin->name)}};
+    Delay delay = polling_delay(uses, message);
     for (const Hop& hop : std::span(message.path).first(message.path.size() - 1)) {
       if (const core::Duration buffered = time_in_buffer(*hop.callee);
           buffered > core::Duration{}) {

@@ -8,6 +8,7 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"lag-behind-two-pollers", "", "for `check` and `poll`"},
     {"delete-leaves-the-listing", "", "drift apart"},
     {"save-deletes-first", "", "before it writes the new value"},
     {"feed-behind-a-write-back", "", "for `front`"},
