@@ -15,10 +15,14 @@ bool fails_when_started(Experiment& experiment, const Period& job) {
   slow_down_for(experiment, 10 * pause);
   experiment.run_for(kDetectionTime);
   const core::Time from = experiment.now();
+  int unfinished = 0;
   for (int round = 0; round < 9; ++round) {
     experiment.start_job(job);
     experiment.run_for(pause);
+    unfinished += !experiment.has_run_job(job, started);
   }
+  // One failed call in ten is enough to stop most runs of a job that makes many.
+  const double tolerated = unfinished >= 2 ? 0 : 0.2;
   std::set<std::string> needed;
   world::Group group = *experiment.system().find(job.group);
   change_actions(group,
@@ -31,7 +35,7 @@ bool fails_when_started(Experiment& experiment, const Period& job) {
       [&](const outcome::Connection& calls) {
         const core::Offer& offer = experiment.system().find(calls.callee)->contract.offer;
         return calls.caller == job.group && needed.contains(calls.callee) && !offer.is_side_cache &&
-               !offer.is_lock() && calls.failed_share() > 0.2;
+               !offer.is_lock() && calls.failed_share() > tolerated;
       });
 }
 

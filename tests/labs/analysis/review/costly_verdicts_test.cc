@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"job-makes-many-calls", "survive", "keeps failing"},
     {"survivors-meet-a-rare-job", "survive", "whenever a timer runs"},
     {"node-dies-during-a-canary", "survive", "during the release"},
     {"rough-tail-just-above-its-limit", "", "may meet it"},
