@@ -195,6 +195,9 @@ Doubt doubt_about_trial(Examination& examination, const Trial& trial, bool is_at
     return {"But " + describe_full_quota(trial.fault, *full), impact.run};
   if (!impact.later_risk.empty())
     return {"But that may not last. " + describe_later_risk(trial), impact.later_risk.run};
+  if (!impact.bad_odds.empty())
+    return {"But that may not last. " + trial.fault.title + ", and " + impact.bad_odds.sentence,
+            impact.bad_odds.run};
   if (is_at_peak) return {};
   if (const std::string delay = doubt_about_deadline(examination, trial); !delay.empty())
     return {"But " + delay, impact.run};

@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -17,6 +19,7 @@ bool fails_when_started(Experiment& experiment, const Period& job) {
   const core::Time from = experiment.now();
   int unfinished = 0;
   for (int round = 0; round < 9; ++round) {
+    const core::Time started = experiment.now();
     experiment.start_job(job);
     experiment.run_for(pause);
     unfinished += !experiment.has_run_job(job, started);
@@ -217,6 +220,26 @@ void check_relays(const Experiment& experiment, const Baseline& baseline, core::
   if (!starved) return;
   impact.late_subscriber = starved->subscriber;
   impact.lag = within;
+}
+
+std::optional<outcome::Subscription> flaky_subscription(const world::System& system,
+                                                        const outcome::Outcome& outcome) {
+  double usual = 0.002;  // The share of the attempts that may fail without any fault.
+  for (const OwnSetting& chance : own_settings(system, core::LateEffect::chance))
+    usual += 3 * number_of(*chance.group, chance.name);
+  for (const outcome::Subscription& messages : outcome.subscriptions)
+    if (!system.find(messages.broker)->kind->descriptor.keeps_order && messages.processed > 0 &&
+        static_cast<double>(messages.failed) > 4 + usual * static_cast<double>(messages.processed))
+      return messages;
+  return std::nullopt;
+}
+
+std::string describe_flaky(const outcome::Subscription& messages) {
+  return wording::percent(static_cast<double>(messages.failed) /
+                          static_cast<double>(messages.failed + messages.processed)) +
+         " of the attempts of " + wording::group(messages.subscriber) +
+         " go on failing, so a message may use up all of its own. Stop calling a dead node, as "
+         "health checks do.";
 }
 
 // Messages that are few, or that were given up on, make no backlog grow.

@@ -19,4 +19,10 @@ std::optional<outcome::Subscription> starved_subscription(const LoadResult& load
 // Gives the subscribers time to catch up. Returns the subscriptions, with all that is still missing as `lost`.
 std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment);
 
+// One whose attempts fail now and then, at a broker that gives up on a message in the end. That takes so much
+// bad luck that a run may not see it, and yet it happens before the repair.
+std::optional<outcome::Subscription> flaky_subscription(const world::System& system,
+                                                        const outcome::Outcome& outcome);
+std::string describe_flaky(const outcome::Subscription& messages);
+
 }  // namespace review

@@ -170,6 +170,27 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
   return std::nullopt;
 }
 
+// The first stretch may still be that of a failover.
+std::optional<DroppedMessages> doubt_about_attempts(Experiment experiment, const Design& design,
+                                                    const Fault& fault,
+                                                    const GroupNames& subscribers) {
+  constexpr double kEvents = 200'000;
+  if (fault.type == FaultType::cut_off) return std::nullopt;
+  experiment.give(fault.command);
+  std::optional<outcome::Subscription> flaky;
+  for (const core::Duration wait : {15s, 70s}) {
+    run_lightly_for(experiment, wait);
+    const LoadResult later =
+        measure_up_to(experiment, design, from_seconds(1000 / experiment.rate()), kEvents);
+    flaky = flaky_subscription(later.system, later.outcome);
+    if (!flaky || !subscribers.contains(flaky->subscriber)) return std::nullopt;
+  }
+  return {{.weakness = {Weakness::Type::lost_writes, flaky->broker,
+                        fault.title + ", and " + describe_flaky(*flaky),
+                        experiment.evidence(fault.title, experiment.now())},
+           .is_certain = false}};
+}
+
 // A subscriber can also fall behind without any fault of its own. An outbox, a publisher that retries or an
 // earlier broker keeps the messages of an outage, and sends them all at once after the repair.
 std::optional<DroppedMessages> doubt_about_room(Experiment& warm, const Design& design,
@@ -231,6 +252,9 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
       std::ranges::any_of(calm.subscriptions, [&](const outcome::Subscription& messages) {
         return design.system.find(messages.broker)->contract.offer.has_one_topic;
       });
+  const auto may_give_up = [&](const outcome::Subscription& messages) {
+    return !design.system.find(messages.broker)->kind->descriptor.keeps_order;
+  };
   for (const auto& found : runner.map(faults, [&](const Fault& fault) {
          const auto busy = drops_during(warm, design, fault, subscribers, /*is_quiet=*/false);
          // In a long queue, each message gets few attempts. A short one uses them up far sooner.
@@ -239,6 +263,11 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
                     : drops_during(warm, design, fault, subscribers, /*is_quiet=*/true);
        }))
     if (found) return found;
+  if (std::ranges::any_of(calm.subscriptions, may_give_up))
+    for (const auto& doubt : runner.map(faults, [&](const Fault& fault) {
+           return doubt_about_attempts(warm, design, fault, subscribers);
+         }))
+      if (doubt) return doubt;
   for (const outcome::Subscription& messages : calm.subscriptions)
     if (subscribers.contains(messages.subscriber))
       if (auto doubt = doubt_about_room(warm, design, messages)) return doubt;

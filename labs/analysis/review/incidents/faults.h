@@ -57,6 +57,8 @@ struct Impact {
   std::string fallback{};     // An optional step that goes on failing, in words.
   std::string unmissed{};  // A group that others need and that is gone, although nothing fails yet.
   Doubt later_risk{};      // What may still go wrong before the repair. It begins with "But".
+  Doubt
+      bad_odds{};  // Likewise, as a clause: a loss or an error that is too rare to matter to availability.
   std::string late_subscriber{};    // One that has taken longer to resume than it may,
   core::Duration lag{};             // and how long its messages have waited.
   std::uint64_t lost_messages = 0;  // That subscribers have given up on, such as dead letters.

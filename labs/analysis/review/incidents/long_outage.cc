@@ -1,9 +1,13 @@
 #include "labs/analysis/review/incidents/long_outage.h"
 
+#include <cmath>
+
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/soak.h"
 #include "labs/analysis/review/trials/wear.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -86,6 +90,32 @@ Doubt bad_luck_after(const Experiment& experiment, const Design& design, const F
       if (group_of(experiment.system(), victim).name == chance.group->name)
         return gap_in_rare_failures(experiment, design, {});
   return {};
+}
+
+// Retries hide attempts that go on failing, until a call is unlucky in all of them.
+std::string gap_in_attempts(const Design& design, const LoadResult& degraded) {
+  constexpr double kNegligible = 0.05;  // Failed calls before the repair.
+  const Requirements::Survival& required = *design.requirements.survival;
+  if (const auto flaky = flaky_subscription(degraded.system, degraded.outcome);
+      flaky && !required.may_lose_writes)
+    return describe_flaky(*flaky);
+  for (const outcome::Connection& calls : degraded.outcome.connections) {
+    const world::Group* const caller = degraded.system.find(calls.caller);
+    if (required.within > 0s || caller == nullptr || calls.retries < 5) continue;
+    const double share = static_cast<double>(calls.retries) /
+                         static_cast<double>(calls.calls + calls.retries),
+                 attempts =
+                     number_of(*caller, world::connection_prefix(calls.callee) + kAttemptsSetting);
+    if (attempts > 1 && degraded.outcome.per_second(calls.calls) *
+                                seconds(design.assumptions.repair_time) *
+                                std::pow(share, attempts) >
+                            kNegligible)
+      return wording::percent(share) + " of the attempts from " + wording::group(calls.caller) +
+             " to " + wording::group(calls.callee) +
+             " go on failing, so a call may use up all of its own. Stop calling a dead node, as "
+             "health checks do.";
+  }
+  return "";
 }
 
 // The slowest tail, named after all classes of requests that miss the required latency.
@@ -213,6 +243,8 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
       latency && std::isfinite(degraded.tail.ms) && degraded.tail.is_certain &&
       degraded.tail.ms > std::max(core::to_ms(latency->limit), 1.5 * baseline.calm.tail.ms))
     impact.slow_tail = tail_of_late_classes(degraded, design.requirements);
+  if (design.requirements.survival)
+    impact.bad_odds = {gap_in_attempts(design, degraded), degraded.point.run};
   impact.later_risk = {gap_in_brokers(experiment.system(), gauges), degraded.point.run};
   if (is_decisive && impact.later_risk.empty())
     impact.later_risk = bad_luck_after(experiment, design, fault, degraded, is_strained);
