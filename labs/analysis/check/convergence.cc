@@ -52,6 +52,19 @@ KeyOperations collect_key_operations(const History& history, Model model,
   return key;
 }
 
+// Among many users each reads seldom, so the last read of one may be from before the write had spread.
+// Without a mark, the later half of them therefore speaks for all.
+void keep_late_reads(std::map<std::uint64_t, std::size_t>& last, const History& history) {
+  constexpr std::size_t kManyProcesses = 20;
+  if (last.size() < kManyProcesses) return;
+  std::vector<std::uint64_t> calls;
+  for (const auto& [process, read] : last) calls.push_back(history.operations()[read].call);
+  std::ranges::sort(calls);
+  std::erase_if(last, [&](const auto& entry) {
+    return history.operations()[entry.second].call < calls[calls.size() / 2];
+  });
+}
+
 }  // namespace
 
 ConvergenceResult check_convergence(const History& history, Model model) {
@@ -69,6 +82,7 @@ ConvergenceResult check_convergence(const History& history, Model model) {
       if (is_read(all_operations[i]) && all_operations[i].outcome == core::Outcome::ok &&
           all_operations[i].result_known && all_operations[i].call > key.written)
         last[all_operations[i].process] = i;
+    if (!key.marked) keep_late_reads(last, history);
     if (last.size() < 2) continue;
     const std::size_t first = last.begin()->second;
     const auto other = std::find_if(last.begin(), last.end(), [&](const auto& l) {

@@ -380,6 +380,18 @@ TEST(Convergence, WithoutAMarkDifferencesMayStillBeInFlight) {
       << "it may be done in between";
 }
 
+TEST(Convergence, AmongManyUsersTheLaterReadsDecideWithoutAMark) {
+  const auto answer = [](const std::string& mark, int stale_reader) {
+    std::string text = "1 w x a" + mark;
+    for (int user = 2; user < 32; ++user)
+      text += "; " + std::to_string(user) + (user == stale_reader ? " r x -" : " r x a");
+    return judged(text, Promise::convergent).answer;
+  };
+  EXPECT_EQ(answer("", 3), Answer::kept);
+  EXPECT_EQ(answer("", 25), Answer::unknown);
+  EXPECT_EQ(answer("; quiet", 3), Answer::broken);
+}
+
 // --- Witnesses
 
 bool breaks(const History& history, Promise promise) {
