@@ -497,6 +497,15 @@ Doubt gap_in_cold_start(Runner& runner, const Design& design, const world::Syste
           load.point.run};
 }
 
+// A broker may confirm messages before their subscriber has reached it.
+std::map<std::string, Weakness> rules_broken_at_start(Runner& runner, const Design& design,
+                                                      const world::System& system) {
+  Experiment experiment(runner, system, design.assumptions.seed, Experiment::Start::at_once);
+  experiment.start_users();
+  experiment.run_for(3s);
+  return find_broken_rules(experiment);
+}
+
 }  // namespace
 
 Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
@@ -562,6 +571,8 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
                          soak_length(design, experiment, factor * events_per_second), factor > 1);
     if (factor > 1) add_short_peak(warm, design, factor, soak.load);
     if (!soak.load.point.holds) return soak;
+    if (factor == 1 && !system.rules.empty())
+      soak.broken_rules.merge(rules_broken_at_start(runner, design, system));
     if (soak.doubt.empty() && factor == 1)
       soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(*load.settled, design, load.lags);
