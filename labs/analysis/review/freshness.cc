@@ -1,5 +1,6 @@
 #include "labs/analysis/review/freshness.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
@@ -42,33 +43,63 @@ bool is_polled(const DataUses& uses, const DataUse& message) {
          });
 }
 
-// For which a cache that writes back keeps a confirmed write to itself.
-core::Duration time_in_buffer(const world::Group& cache) {
-  core::Duration longest{};
-  for (const core::SettingInfo& setting : cache.kind->settings)
-    if (core::Duration time{}; cache.contract.writes_back &&
-                               setting.late_effect == core::LateEffect::deferral &&
-                               core::parse(setting_of(cache, setting.name), time))
-      longest = std::max(longest, time);
-  return longest;
+// For which a group keeps a change to itself: a cache until it writes back, and a stream job until its
+// window closes and a checkpoint commits that.
+core::Duration time_in_buffer(const world::Group& group) {
+  const bool has_windows = group.kind->descriptor.purpose == core::NodeCategory::streams;
+  core::Duration sum{};
+  for (const core::SettingInfo& setting : group.kind->settings) {
+    const bool counts = has_windows ? !mentions(setting.name, ".")
+                                    : group.contract.writes_back &&
+                                          setting.late_effect == core::LateEffect::deferral;
+    if (core::Duration time{}; counts && setting.type == core::SettingInfo::Type::duration &&
+                               core::parse(setting_of(group, setting.name), time))
+      sum += time;
+  }
+  return sum;
+}
+
+// A row that comes just after a scan waits for the next one, and then for the work of that run. A slow
+// run is taken to last a whole period.
+core::Duration time_for_poll(const world::System& system, const DataUse& step) {
+  const Starts job = jobs_of(
+      {step.origin->name, std::string(handlers::kSettingPrefix) + step.path.front().request});
+  const std::set<std::string> subscribers = subscribers_behind(system, job);
+  world::System awaited;
+  for (const auto& [name, handler] : handlers_behind(system, job))
+    if (name == step.origin->name || !subscribers.contains(name))
+      awaited.groups.push_back(*system.find(name));
+  return longest_work(awaited) > step.period / 100 ? 2 * step.period : step.period;
+}
+
+// Its range moves with the clock, so it may pass over a row for any time.
+bool has_moving_range(const DataUse& read) {
+  const std::vector<std::string>& range = read.action.arguments;
+  return read.function == core::Function::scan && !read.is_in_transaction() && range.size() > 1 &&
+         mentions(range[0] + range[1], "{");
 }
 
 struct Delay {
   core::Duration time{};
   std::vector<std::string> groups{};  // That add to it.
+  bool is_unbounded = false;
 };
 
 // For the timer that takes this step, and for those that have moved its work there.
-Delay polling_delay(const DataUses& uses, const DataUse& step, int timers_left = 4) {
+Delay polling_delay(const world::System& system, const DataUses& uses, const DataUse& step,
+                    int timers_left = 4) {
   Delay delay;
   if (timers_left == 0 || !is_polled(uses, step)) return delay;
   for (const DataUse& read : uses)
     for (const DataUse& write : uses)
       if (read.reads() && read.precedes(step) && write.request != step.request && write.writes() &&
           write.function != core::Function::del && write.meets(read))
-        if (Delay earlier = polling_delay(uses, write, timers_left - 1); earlier.time > delay.time)
+        if (Delay earlier = polling_delay(system, uses, write, timers_left - 1);
+            earlier.time > delay.time)
           delay = std::move(earlier);
-  delay.time += step.period;
+  delay.time += time_for_poll(system, step);
+  delay.is_unbounded |= std::ranges::any_of(
+      uses, [&](const DataUse& read) { return has_moving_range(read) && read.precedes(step); });
   delay.groups.push_back(wording::group(step.origin->name));
   return delay;
 }
@@ -81,7 +112,7 @@ Delay longest_delay_before(Examination& examination, const std::string& subscrib
   Delay longest;
   for (const DataUse& message : uses) {
     if (!delivers(message.path.back()) || message.store->name != subscriber) continue;
-    Delay delay = polling_delay(uses, message);
+    Delay delay = polling_delay(examination.design().system, uses, message);
     for (const Hop& hop : std::span(message.path).first(message.path.size() - 1)) {
       if (const core::Duration buffered = time_in_buffer(*hop.callee);
           buffered > core::Duration{}) {
@@ -92,9 +123,21 @@ Delay longest_delay_before(Examination& examination, const std::string& subscrib
       delay.time += longest_lag(examination, *hop.callee);
       delay.groups.push_back(wording::group(hop.callee->name));
     }
-    if (delay.time > longest.time) longest = delay;
+    if (std::pair(delay.is_unbounded, delay.time) > std::pair(longest.is_unbounded, longest.time))
+      longest = delay;
   }
   return longest;
+}
+
+std::string gap_before(Delay before, core::Duration spare) {
+  before.groups.erase(std::unique(before.groups.begin(), before.groups.end()), before.groups.end());
+  const std::string groups = strings::join_list(before.groups);
+  if (before.is_unbounded)
+    return "But before that, its work waits for " + groups +
+           ", and a scan of a moving range may pass over it. Scan a whole prefix.";
+  if (before.time <= spare) return "";
+  return "But before that, its work waits up to " + wording::time(before.time) + " for " + groups +
+         ". Shorten that wait, or allow a longer lag.";
 }
 
 }  // namespace
@@ -114,10 +157,7 @@ Judgment judge_lag(Examination& examination, const std::string& subscriber, core
                                   : "";
     if (lag <= limit) {
       Verdict verdict = verdict_of(Status::met, "no violation", sentence + scope, run);
-      if (const Delay before = longest_delay_before(examination, group); lag + before.time > limit)
-        add_doubt(verdict, {"But before that, its work waits up to " + wording::time(before.time) +
-                            " for " + strings::join_list(before.groups) +
-                            ". Shorten that wait, or allow a longer lag."});
+      add_doubt(verdict, {gap_before(longest_delay_before(examination, group), limit - lag)});
       return {.verdict = verdict};
     }
     return missed_for({{.weakness = {Weakness::Type::backlog, group, sentence, run}}},

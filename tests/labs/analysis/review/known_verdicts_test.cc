@@ -8,6 +8,9 @@ class KnownVerdict : public testing::TestWithParam<KnownDesign> {};
 
 TEST_P(KnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kKnownDesigns[] = {
+    {"lag-behind-a-window", "", "for `job`"},
+    {"scan-passes-over-due-rows", "", "a moving range"},
+    {"lag-behind-a-slow-poller", "", "for `job`"},
     {"lag-behind-two-pollers", "", "for `check` and `poll`"},
     {"delete-leaves-the-listing", "", "drift apart"},
     {"save-deletes-first", "", "before it writes the new value"},
