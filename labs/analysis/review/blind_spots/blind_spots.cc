@@ -237,7 +237,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       (read.searches() || read.action.via.empty() || !mentions(read.key, "{key}")))
     return spot("a cache may answer unchecked",
                 "Remove that cache, or ask for eventual consistency.");
-  if (required == Consistency::serializable && write.action.undo)
+  if (required >= Consistency::linearizable && write.action.undo)
     return spot("may still be undone", "Write it last, or in one transaction with the rest.");
   if (required >= Consistency::linearizable && writes_back(read, write))
     return spot("may change before " + wording::group(write.service->name) + " writes it back",

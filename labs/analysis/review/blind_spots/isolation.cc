@@ -125,4 +125,18 @@ std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consisten
   return std::nullopt;
 }
 
+std::optional<BlindSpot> visible_refusal(const world::System& system, Consistency required) {
+  if (required < Consistency::linearizable) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& count : uses) {
+    const auto shows_it = [&](const DataUse& read) { return read.is_answer && read.meets(count); };
+    if (count.action.limit && std::ranges::any_of(uses, shows_it))
+      return spot_at(count,
+                     "also counts the requests that it refuses in " + wording::group(count.key) +
+                         ", and users read that",
+                     "Take from a stock with `require`, in a transaction.");
+  }
+  return std::nullopt;
+}
+
 }  // namespace review

@@ -8,4 +8,7 @@ namespace review {
 // Only `serializable` asks for that.
 std::optional<BlindSpot> gap_in_isolation(const world::System& system, Consistency required);
 
+// A request that is refused must have no effect, but a counter with a limit counts it all the same.
+std::optional<BlindSpot> visible_refusal(const world::System& system, Consistency required);
+
 }  // namespace review

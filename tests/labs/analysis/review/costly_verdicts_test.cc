@@ -9,6 +9,8 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"refused-signups-count", "load", "requests that it refuses"},
+    {"undone-booking-is-seen", "", "may still be undone"},
     {"subscriber-joins-late", "rules", "It took no fault"},
     {"retries-run-out-by-chance", "", "may use up all of its own"},
     {"charge-is-unlucky-five-times", "", "may use up all of its own"},
