@@ -267,9 +267,9 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
   if (const auto timeout = untried_timeout(design.system);
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
-  for (const auto find :
-       {loss_before_read, stale_cache, gap_in_isolation, late_overwrite, copy_of_stale_read,
-        late_attempt, late_write_before_check, moved_key, fallback_around_read, visible_overwrite})
+  for (const auto find : {loss_before_read, stale_cache, gap_in_isolation, late_overwrite,
+                          copy_of_stale_read, late_attempt, late_write_before_check, moved_key,
+                          fallback_around_read, visible_overwrite, diverging_view, visible_refusal})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;

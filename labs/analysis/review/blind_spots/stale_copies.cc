@@ -90,6 +90,34 @@ bool reads_changing_key(const DataUses& uses, const DataUse& read) {
              uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
 }
 
+// A step that changes the row which that view follows, and whose request leaves the view alone.
+const DataUse* silent_change(const DataUses& uses, const DataUse& view) {
+  const auto is_original = [&](const DataUse& row) {
+    return row.request == view.request && row.timing == DataUse::Timing::awaited && row.writes() &&
+           !row.is_volatile() && !row.action.limit && !row.has_private_key() &&
+           mentions(row.key, "{key}");
+  };
+  const auto is_silent = [&](const DataUse& change) {
+    return std::ranges::none_of(uses, [&](const DataUse& write) {
+      return write.request == change.request && write.writes() && write.meets(view);
+    });
+  };
+  for (const DataUse& row : uses)
+    for (const DataUse& change : uses)
+      if (is_original(row) && change.writes() && change.meets(row) && is_silent(change))
+        return &change;
+  return nullptr;
+}
+
+// Two topics have no order between them, even in a log.
+bool can_be_overtaken(const DataUses& uses, const DataUse& view) {
+  return std::ranges::any_of(uses, [&](const DataUse& other) {
+    return other.writes() && other.meets(view) && other.function != view.function &&
+           other.timing == DataUse::Timing::message &&
+           (other.step.handler != view.step.handler || !view.arrives_in_order());
+  });
+}
+
 // A time that is counted back from now moves on, so such reads converge.
 bool reads_the_past(const DataUse& read, Consistency required) {
   return read.as_of() && (required > Consistency::eventual || read.as_of() >= core::Duration{});
@@ -213,6 +241,28 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
                            describe_action(change.step, change.action),
                        "Write the copy only in the transactions that change its original, or read "
                        "the original.");
+  }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> diverging_view(const world::System& system, Consistency) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& view : uses) {
+    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
+    if (view.timing != DataUse::Timing::message || !view.writes() || view.is_volatile() ||
+        view.has_private_key() || !mentions(view.key, "{key}") || !is_served_later(uses, view) ||
+        std::ranges::any_of(uses, repairs))
+      continue;
+    if (const DataUse* const change = silent_change(uses, view))
+      return spot_at(view,
+                     "leaves " + wording::group(view.key) + " as it is after " +
+                         describe_action(change->step, change->action),
+                     "Publish that change too.");
+    if (can_be_overtaken(uses, view))
+      return spot_at(
+          view,
+          "ends up with a wrong " + wording::group(view.key) + " if messages come out of order",
+          "Send all its changes through one topic of a log.");
   }
   return std::nullopt;
 }

@@ -8,6 +8,10 @@ namespace review {
 // For a copy that a request makes, and that some write of its original can leave behind.
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required);
 
+// The checkers pair a view with its original only if it is a plain copy of a user's value. Any other
+// converges only if each change of the original reaches it, and in order.
+std::optional<BlindSpot> diverging_view(const world::System& system, Consistency required);
+
 // An invalidation can be lost, or go to a node that is not asked next. The old value then stays until it expires.
 std::optional<BlindSpot> stale_cache(const world::System& system, Consistency required);
 
