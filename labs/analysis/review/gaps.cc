@@ -468,6 +468,14 @@ Doubt gap_in_search(Examination& examination, Topic topic) {
   return {timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions)};
 }
 
+// Handlers can hold up requests in ways that few runs meet.
+std::string gap_in_handlers(const Design& design, core::Duration patience) {
+  for (const auto& spot : {abandoned_claim(design.system, patience), stored_fallback(design.system),
+                           possible_deadlock(design.system)})
+    if (spot) return "But " + spot->clause + ". " + spot->advice;
+  return "";
+}
+
 // For the requirements that are judged under the real load, before any longer run.
 std::string gap_in_first_runs(Examination& examination, Topic topic) {
   const Design& design = examination.design();
@@ -482,13 +490,12 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
     gap = gap_in_missed_resets(design, examination.usual());
   if (gap.empty() && topic == Topic::load)
     gap = gap_in_quota_chances(design, examination.usual(), kMaxFailedShare, includes_peak(topic));
-  if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
-    if (const std::optional<BlindSpot> spot = abandoned_claim(
-            design.system, topic == Topic::survival ? design.requirements.survival->within
-                                                    : design.assumptions.repair_time))
-      gap = "But " + spot->clause + ". " + spot->advice;
-  if (gap.empty() && (topic == Topic::survival || topic == Topic::availability))
-    if (const std::optional<BlindSpot> spot = stored_fallback(design.system))
+  if (gap.empty() && topic == Topic::survival)
+    gap = gap_in_handlers(design, design.requirements.survival->within);
+  if (gap.empty() && topic == Topic::availability)
+    gap = gap_in_handlers(design, design.assumptions.repair_time);
+  if (gap.empty() && topic == Topic::rules)
+    if (const auto spot = possible_deadlock(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
   if (gap.empty() && topic == Topic::availability)

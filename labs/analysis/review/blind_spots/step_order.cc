@@ -50,7 +50,32 @@ bool subtracts_before_adding(const DataUses& uses, const DataUse& removal) {
          });
 }
 
+// The holder of the lock that this request awaits may in turn wait for it, perhaps by way of others.
+bool is_in_cycle(const std::vector<NestedLocks>& all, const NestedLocks& first) {
+  std::set<const NestedLocks*> reached;
+  for (std::vector open{&first}; !open.empty();) {
+    const DataUse& awaited = open.back()->awaited;
+    open.pop_back();
+    for (const NestedLocks& next : all)
+      if (awaited.meets(next.held) && !awaited.has_private_key() && reached.insert(&next).second)
+        open.push_back(&next);
+  }
+  return reached.contains(&first);
+}
+
 }  // namespace
+
+std::optional<BlindSpot> possible_deadlock(const world::System& system) {
+  const std::vector<NestedLocks> all = nested_locks(system);
+  for (const NestedLocks& locks : all)
+    if (is_in_cycle(all, locks))
+      return spot_at(locks.awaited,
+                     "waits for the lock " + wording::group(locks.awaited.key) +
+                         " while its request holds " + wording::group(locks.held.key) +
+                         ", and so two requests can wait for each other",
+                     "Take all locks in one order, or take only one.");
+  return std::nullopt;
+}
 
 std::optional<BlindSpot> stored_fallback(const world::System& system) {
   const DataUses uses = trace_data(system);

@@ -1,4 +1,4 @@
-// Work that is lost between two steps of a handler, although no store loses a write.
+// Harm that comes from the order of a handler's steps, although no store loses a write.
 #pragma once
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 
@@ -8,5 +8,8 @@ std::vector<BlindSpot> losses_between_steps(const world::System& system);
 
 // A fault seldom strikes at the very moment of such a write.
 std::optional<BlindSpot> stored_fallback(const world::System& system);
+
+// Requests that take locks in different orders may meet only once in days.
+std::optional<BlindSpot> possible_deadlock(const world::System& system);
 
 }  // namespace review

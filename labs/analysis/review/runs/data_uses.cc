@@ -144,13 +144,14 @@ class DataTracer {
     return std::move(uses_);
   }
   bool is_complete() const { return visits_left_ >= 0; }
+  const std::vector<NestedLocks>& nested_locks() const { return nested_locks_; }
 
  private:
   // A request on its way. Its function, key and value are those that the current group has received.
   struct Flow : DataUse {
     std::string result{};
     std::optional<std::size_t> value_source{};  // The read that the received value comes from.
-    bool has_lock = false;
+    DataUses locks{};
     bool is_of_feed = false;  // It has come through a change feed.
 
     std::string resolve(const std::string& text) const {
@@ -161,7 +162,7 @@ class DataTracer {
       bindings[static_cast<std::size_t>(Placeholder::value)] = value.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::result)] = result;
       if (is_of_feed) bindings[static_cast<std::size_t>(Placeholder::id)] = kIdOfChange;
-      if (!has_lock) bindings[static_cast<std::size_t>(Placeholder::token)] = "0";
+      if (locks.empty()) bindings[static_cast<std::size_t>(Placeholder::token)] = "0";
       // A message does not say who has caused it.
       if (timing == Timing::message)
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
@@ -301,13 +302,25 @@ class DataTracer {
       if (own.function == Function::create && mentions(own.key, "{tick}") &&
           own.period > core::Duration{})
         flow.rate = std::min(flow.rate, 1000 / core::to_ms(own.period));
-      if (own.function == Function::acquire) flow.has_lock = true;
+      if (own.function == Function::acquire) take_lock(own, flow);
       else uses_.push_back(own);
       for (const CallGraph::Call& call : visit.calls)
         if (call.step == step && call.action == action) make_call(call, own, flow);
       if (action.fallback || (own.reads() && !action.is_conditional()))
         flow.may_have_fallback = action.fallback.has_value();
     }
+  }
+
+  // Two locks of one step are granted in either order.
+  void take_lock(const DataUse& lock, Flow& flow) {
+    for (const DataUse& held : flow.locks) {
+      if (!std::ranges::all_of(std::span(lock.path).subspan(lock.shared_hops(held)),
+                               &Hop::is_awaited))
+        continue;
+      nested_locks_.push_back({held, lock});
+      if (!held.precedes(lock)) nested_locks_.push_back({lock, held});
+    }
+    flow.locks.push_back(lock);
   }
 
   // It runs as often as a later step has failed. A delete or a count only takes back what was there.
@@ -349,6 +362,7 @@ class DataTracer {
   std::size_t hops_ = 0;
   int visits_left_ = 2000;  // The paths through a graph can be very many.
   DataUses uses_;
+  std::vector<NestedLocks> nested_locks_;
 };
 
 }  // namespace
@@ -460,6 +474,13 @@ bool can_trace_all_data(const world::System& system) {
   DataTracer tracer(system, none, Traffic::with_undos);
   tracer.run();
   return tracer.is_complete();
+}
+
+std::vector<NestedLocks> nested_locks(const world::System& system) {
+  const ActionCounts none;
+  DataTracer tracer(system, none, Traffic::with_undos);
+  tracer.run();
+  return tracer.nested_locks();
 }
 
 bool is_seldom_under_way(const DataUses& uses, const DataUse& write) {

@@ -126,6 +126,12 @@ DataUses trace_possible_data(const world::System& system);
 // False if there are too many paths through the system, so that some of its uses are missing.
 bool can_trace_all_data(const world::System& system);
 
+// A request waits for the second of these locks while it holds the first.
+struct NestedLocks {
+  DataUse held, awaited;
+};
+std::vector<NestedLocks> nested_locks(const world::System& system);
+
 // Whether a fault is unlikely to strike while that store or broker takes a write from this service.
 bool is_seldom_under_way(const DataUses& uses, const DataUse& write);
 

@@ -2,6 +2,7 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
+#include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "tests/labs/analysis/review/designs.h"
 
@@ -28,6 +29,25 @@ TEST(Undo, MayComeAfterTheNextAttemptOfItsRequest) {
   };
   EXPECT_EQ(doubt(""), "none");
   EXPECT_TRUE(program::has(doubt("to.api.retry.attempts = 4"), "can wipe out"));
+}
+
+TEST(Locks, MustBeTakenInOneOrder) {
+  const auto can_deadlock = [](const std::string& handlers) {
+    const std::string others =
+        "{ name = 'stock', kind = 'service', on.count = 'zk.acquire a; work 1ms' }, "
+        "{ name = 'zk', kind = 'coordination' }";
+    return possible_deadlock(small_design("", api(handlers) + others, {}).system).has_value();
+  };
+  const std::string pay = "on.pay = 'zk.acquire a; zk.acquire b', ";
+  EXPECT_FALSE(can_deadlock(pay + "on.audit = 'zk.acquire a; zk.acquire c; zk.acquire b'"));
+  EXPECT_FALSE(can_deadlock(pay + "on.audit = 'stock.count; zk.acquire b'"));
+  EXPECT_FALSE(can_deadlock("on.pay = 'zk.acquire a:{key}; zk.acquire b:{key}'"));
+  for (const char* const other :
+       {"on.audit = 'zk.acquire b; zk.acquire a'", "on.every-1h = 'zk.acquire b; stock.count'",
+        "on.audit = 'zk.acquire b; zk.acquire c', on.close = 'zk.acquire c; zk.acquire a'"})
+    EXPECT_TRUE(can_deadlock(pay + other)) << other;
+  EXPECT_TRUE(can_deadlock("on.pay = 'zk.acquire a & zk.acquire b'"));
+  EXPECT_TRUE(can_deadlock("on.pay = 'zk.acquire a:{user}; zk.acquire a:{tenant}'"));
 }
 
 TEST(Poller, MustDeleteOnlyTheRowsThatItHasProcessed) {
