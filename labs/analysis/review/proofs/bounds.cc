@@ -11,13 +11,17 @@ namespace {
 
 constexpr double kRounding = 1e-9;
 
+double direction_of(const world::Rule& rule) {
+  return rule.type == world::Rule::Type::at_most ? 1 : -1;
+}
+
 // The proof for one pattern of keys. It follows a single one of those keys, with the requests that change it.
 // All values are multiplied by the direction, so that the bound is an upper one.
 class BoundProof {
  public:
   BoundProof(const AtomicSteps& steps, const world::Rule& rule, StoredKey key)
       : steps_(steps),
-        direction_(rule.type == world::Rule::Type::at_most ? 1 : -1),
+        direction_(direction_of(rule)),
         bound_(direction_ * static_cast<double>(rule.amount)),
         key_(std::move(key)),
         gains_(steps.size()) {
@@ -90,7 +94,7 @@ class BoundProof {
     if (writer_ == nullptr || gain == 0) writer_ = &step;
     start_ = std::max(start_, direction_ * initial_extreme(step, change, direction_) + gain);
     // The users mean all cells together, unless each key has only one of them.
-    if (direction_ > 0 && !has_one_cell(key_) && !mentions(key_.pattern, "{id}"))
+    if (!has_one_cell(key_) && !mentions(key_.pattern, "{id}"))
       cells_ = static_cast<double>(step.use.store->cells);
   }
 
@@ -248,13 +252,22 @@ class BoundProof {
   std::vector<Account> accounts_;
 };
 
-// Otherwise one is a copy of the other.
-bool count_apart(const AtomicStep& one, const AtomicStep& other) {
-  const std::size_t fork = one.shared_hops(other);
-  const auto is_chosen = [&](const AtomicStep& step) {
-    return fork < step.use.path.size() && step.use.path[fork].is_optional;
+// Whenever the other step happens, so does this one: it has come first, or nothing stops it once their paths part.
+bool accompanies(const AtomicSteps& steps, const AtomicStep& step, const AtomicStep& other) {
+  const std::size_t fork = step.shared_hops(other);
+  const auto may_stop_it = [&](const AtomicStep& check) {
+    return check.checks > 0 && check.shared_hops(step) > fork &&
+           (&check == &step || check.precedes(step));
   };
-  return one.request != other.request || (is_chosen(one) && is_chosen(other));
+  return step.request == other.request &&
+         (fork == step.use.path.size() || step.always_precedes(other) ||
+          (std::ranges::none_of(std::span(step.use.path).subspan(fork), &Hop::is_optional) &&
+           std::ranges::none_of(steps, may_stop_it)));
+}
+
+// Otherwise one is a copy of the other.
+bool count_apart(const AtomicSteps& steps, const AtomicStep& one, const AtomicStep& other) {
+  return !accompanies(steps, one, other) && !accompanies(steps, other, one);
 }
 
 // Such a bound holds whatever happens. Its author more likely means the number of those rows.
@@ -287,24 +300,24 @@ std::optional<BlindSpot> gap_in_bound(const AtomicSteps& steps, const world::Rul
     double most;
   };
   std::vector<Count> counts;
+  const double direction = direction_of(rule);
   for (const StoredKey& key : keys) {
     BoundProof proof(steps, rule, key);
     if (auto gap = proof.find_gap()) return gap;
-    if (rule.type != world::Rule::Type::at_most || proof.extreme() <= 0 ||
-        mentions(key.pattern, "{id}"))
-      continue;
+    if (proof.extreme() <= 0 || mentions(key.pattern, "{id}")) continue;
     std::map<std::string, double> elsewhere;  // By store.
     for (const Count& other : counts)
       if (other.key.store != key.store && can_be_same_key(other.key.pattern, key.pattern) &&
-          count_apart(*other.writer, proof.writer()))
+          count_apart(steps, *other.writer, proof.writer()))
         elsewhere[other.key.store] = std::max(elsewhere[other.key.store], other.most);
     double total = proof.extreme();
     for (const auto& [store, most] : elsewhere) total += most;
-    if (total > static_cast<double>(rule.amount))
+    if (total > direction * static_cast<double>(rule.amount))
       return spot_at(proof.writer().use,
                      "counts " + wording::group(key.pattern) + " in " + wording::group(key.store) +
                          " apart from " + wording::group(elsewhere.begin()->first) +
-                         ", and together they may reach " + std::to_string(std::llround(total)),
+                         ", and together they may reach " +
+                         std::to_string(std::llround(direction * total)),
                      "Count it in one store, or give each its share.");
     counts.push_back({key, &proof.writer(), proof.extreme()});
   }

@@ -400,6 +400,18 @@ const KnownDesign kKnownDesigns[] = {
     {"old-primary-still-reads", "consistency", "were cut off together"},
     {"setnx-lock", "", "leaves `busy` behind"},
     {"welcome-once-per-user", "", "before its work"},
+    {"tickets-from-a-cache", "", "a crash wipes out"},
+    {"subscribers-filter-their-sales", "", "together they may reach 20"},
+    {"overdraft-in-two-stores", "", "together they may reach -200"},
+    {"overdraft-in-each-cell", "", "separately in each cell"},
+    {"gateway-caches-saves", "", "answers in its place"},
+    {"staging-is-swept", "", "has read it for its message"},
+    {"two-sequences-one-table", "", "same number twice"},
+    {"sequence-in-each-cell", "", "same number twice"},
+    {"draft-changes-before-its-message", "", "has read it for its message"},
+    {"invoice-by-fencing-token", "", "the same token"},
+    {"backfill-overwrites-new-store", "", "whatever a user has saved"},
+    {"worker-reads-a-lagging-mirror", "", "before it has arrived"},
     {"job-needs-a-late-node", "", "all of `warehouse`"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
