@@ -4,6 +4,7 @@
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
+#include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
@@ -449,16 +450,6 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   return std::nullopt;
 }
 
-// The checkers judge a counter by its gets. Users who only see what `add` returns may see it go back.
-bool returns_unchecked_count(const DataUses& uses, const DataUse& count) {
-  return count.function == Function::add && count.timing == Timing::awaited &&
-         !count.is_volatile() && !count.has_private_key() &&
-         !guarantees(*count.store, core::Property::linearizable) && !is_read_again(uses, count) &&
-         std::none_of(&count + 1, uses.data() + uses.size(), [&](const DataUse& later) {
-           return later.request == count.request && later.reads();
-         });
-}
-
 // A search uses only the first few keys, so it may never take such a route.
 std::vector<BlindSpot> routes_for_some_keys(const world::System& system) {
   std::vector<BlindSpot> spots;
@@ -534,12 +525,9 @@ std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Cons
   if (!has_named_endpoints(system)) return doubts_behind_store(system, uses, required);
   std::vector<BlindSpot> spots = optional_effects(system);
   add_unseen_state(system, core::Property::linearizable, spots);
+  if (const auto spot = unchecked_result(system, required)) spots.push_back(*spot);
   for (const DataUse& use : uses) {
     if (use.is_volatile() && !is_read_again(uses, use)) continue;
-    if (required > Consistency::eventual && returns_unchecked_count(uses, use))
-      spots.push_back(spot_at(
-          use, "answers with the count of " + wording::group(use.key) + ", which is not checked",
-          "Add an endpoint that gets it, or count in a linearizable store."));
     if (const auto spot = use.writes() ? doubt_about_write(uses, use)
                                        : doubt_about_read(system, uses, use, required))
       spots.push_back(*spot);

@@ -97,6 +97,33 @@ std::optional<BlindSpot> closed_check(const world::System& system, const ActionC
   return std::nullopt;
 }
 
+std::optional<BlindSpot> unchecked_result(const world::System& system, Consistency required) {
+  if (required == Consistency::eventual) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    const auto is_read = [&](const DataUse& read) { return read.reads() && read.meets(use); };
+    const auto gives_answer = [&](const DataUse& later) {
+      return later.request == use.request && later.reads() && &later > &use;
+    };
+    const bool is_counted = use.function == core::Function::add && !use.action.limit &&
+                            std::ranges::none_of(uses, gives_answer);
+    const bool is_claimed = use.function == core::Function::create && use.is_volatile();
+    if (!(is_counted || is_claimed) || use.step.position == 0 ||
+        use.timing != DataUse::Timing::awaited || use.has_private_key() ||
+        std::ranges::any_of(uses, is_read))
+      continue;
+    if (use.is_volatile())
+      return spot_at(use,
+                     "bases its answer on " + wording::group(use.key) + ", which a crash wipes out",
+                     "Keep it in a linearizable store.");
+    if (!guarantees(*use.store, core::Property::linearizable))
+      return spot_at(
+          use, "answers with the count of " + wording::group(use.key) + ", which is not checked",
+          "Add an endpoint that gets it, or count in a linearizable store.");
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> untraced_handler(const world::System& system, const ActionCounts& counts) {
   HandlerNames traced;
   for (const CallGraph::Visit& visit : trace_calls(system, Traffic::with_undos).visits)

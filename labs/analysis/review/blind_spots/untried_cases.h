@@ -18,6 +18,10 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
 // after hours.
 std::optional<BlindSpot> closed_check(const world::System& system, const ActionCounts& counts);
 
+// The checkers judge a key by its gets. Users who only learn what an `add` returns, or whether a `create`
+// succeeds, may see it go back.
+std::optional<BlindSpot> unchecked_result(const world::System& system, Consistency required);
+
 // Patterns are compared as if the users asked for k0, k1 and so on. Their keys may also begin with a region,
 // or be spelled out, and then a step or a rule can name one unnoticed.
 std::optional<BlindSpot> unusual_key(const world::System& system,
