@@ -129,6 +129,12 @@ std::optional<BlindSpot> loss_in_buffers(const DataUse& write) {
           wording::group(hop.callee->name) +
               " acknowledges a write before it is stored, so its crash loses that write",
           "Let it write through.", /*is_certain=*/true};
+  if (write.is_cached && write.writes() && !write.is_volatile() && !write.action.limit &&
+      !mentions(write.value, "{result}"))
+    return spot_at(write,
+                   "does not write " + wording::group(write.key) +
+                       " if a cache on the way answers in its place",
+                   "Cache only requests that change nothing.");
   return std::nullopt;
 }
 
