@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "labs/analysis/review/blind_spots/stale_copies.h"
+#include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
@@ -168,6 +170,18 @@ bool only_rises(const DataUses& uses, const DataUse& count) {
          });
 }
 
+// Its key is that of a row which exists already.
+bool looks_up_key(const DataUse& use) {
+  return mentions(use.key, "{result}") || mentions(use.key, "{item}");
+}
+
+// Tokens rise for each lock by itself, and two locks can give the same one.
+bool is_numbered_by_token(const DataUse& write) {
+  return write.function == Function::put && !write.is_volatile() && !write.is_key_guarded() &&
+         write.has_private_key() &&
+         !DataUse{.key = strings::replace_all(write.key, "{token}", "")}.has_private_key();
+}
+
 // The counter that numbers these rows, if two of them can get the same number. Otherwise null.
 const DataUse* unreliable_counter(const DataUses& uses, const DataUse& write) {
   const DataUse unnumbered{.key = strings::replace_all(write.key, kNewNumber, "")};
@@ -184,7 +198,14 @@ const DataUse* unreliable_counter(const DataUses& uses, const DataUse& write) {
   const auto splits_only_counter = [&](std::string_view placeholder) {
     return mentions(count.key, placeholder) && !mentions(write.key, placeholder);
   };
+  const auto has_other_numbers = [&](const DataUse& rival) {
+    return sets_value(rival.function) && rival.meets(write) && !looks_up_key(rival) &&
+           !(rival.counter && mentions(rival.key, kNewNumber) &&
+             uses[*rival.counter].has_same_store(count) && uses[*rival.counter].key == count.key);
+  };
   return only_rises(uses, count) && count.amount() > 0 &&
+                 count.store->cells <= write.store->cells &&
+                 std::ranges::none_of(uses, has_other_numbers) &&
                  std::ranges::none_of(handlers::kPlaceholders, splits_only_counter)
              ? nullptr
              : &count;
@@ -229,6 +250,63 @@ bool overwrites_only_copy_late(const DataUses& uses, const DataUse& write) {
          std::ranges::any_of(uses, differs);
 }
 
+// --- Steps that nobody waits for.
+
+bool saves_users_value(const DataUse& use) {
+  return is_users_write(use) && !use.is_volatile() && mentions(use.value, "{value}");
+}
+
+// No user has asked for it at that moment. It is harmless only if it repairs a copy from its original.
+bool overwrites_users_value(const DataUses& uses, const DataUse& write) {
+  if (write.function != Function::put || write.timing == Timing::awaited || write.is_volatile() ||
+      write.is_key_guarded() || write.action.fenced)
+    return false;
+  return std::ranges::any_of(uses, [&](const DataUse& saved) {
+    const auto is_original = [&](const DataUse& other) {
+      return other.request == saved.request && saves_users_value(other) && write.source &&
+             mentions(write.value, "{result}") && other.meets(uses[*write.source]) &&
+             !other.meets(saved);
+    };
+    return saves_users_value(saved) && saved.timing == Timing::awaited &&
+           saved.request != write.request && saved.meets(write) &&
+           std::ranges::none_of(uses, is_original);
+  });
+}
+
+// A message says where its value is, and its subscriber keeps each such value. Null if this is no such copy.
+const DataUse* fetched_value(const DataUses& uses, const DataUse& copy) {
+  if (copy.timing != Timing::message || !copy.has_effect() || copy.is_volatile() || !copy.source ||
+      !mentions(copy.value, "{result}") || !(copy.has_private_key() || copy.extends()))
+    return nullptr;
+  const DataUse& read = uses[*copy.source];
+  const auto is_fetched = [&](const DataUse& saved) {
+    return saved.request == read.request && saves_users_value(saved) && saved.meets(read);
+  };
+  return read.timing == Timing::message && std::ranges::any_of(uses, is_fetched) ? &read : nullptr;
+}
+
+// A message can wait for any time. This is the subscriber's read that such a step can forestall, or null.
+const DataUse* pending_read(const DataUses& uses, const DataUse& write) {
+  const bool is_sweep = write.timing == Timing::timer && write.function == Function::del;
+  if (!is_sweep && (write.function != Function::put || write.has_private_key())) return nullptr;
+  for (const DataUse& copy : uses)
+    if (const DataUse* const read = fetched_value(uses, copy);
+        read != nullptr && read->meets(write) && !read->precedes(write))
+      return read;
+  return nullptr;
+}
+
+// The value travels by another way than the message, such as a second subscriber or a replica.
+bool may_copy_nothing(const world::System& system, const DataUses& uses, const DataUse& copy) {
+  const DataUse* const read = fetched_value(uses, copy);
+  const auto comes_first = [&](const DataUse& saved) {
+    return saves_users_value(saved) && saved.meets(*read) &&
+           (saved.precedes(*read) || saved.shared_hops(*read) == saved.path.size());
+  };
+  return read != nullptr && (std::ranges::none_of(uses, comes_first) ||
+                             (read->action.via.empty() && !is_fresh(system, uses, *read)));
+}
+
 std::optional<BlindSpot> harm_of_clearing(const DataUses& uses, const DataUse& use) {
   const std::string does = (use.function == Function::del ? "deletes " : "resets ") +
                            (use.key == "{item}" ? "a scanned row" : wording::group(use.key));
@@ -251,6 +329,32 @@ std::optional<BlindSpot> harm_of_clearing(const DataUses& uses, const DataUse& u
   return std::nullopt;
 }
 
+std::optional<BlindSpot> harm_in_background(const world::System& system, const DataUses& uses,
+                                            const DataUse& use) {
+  const std::string key = wording::group(use.key);
+  if (writes_back_through_message(uses, use))
+    return spot_at(use,
+                   "overwrites " + key + " with a value that was read before its message was sent",
+                   "Send only the change, and apply it with `append`, `insert` or `add`.");
+  if (overwrites_only_copy_late(uses, use))
+    return spot_at(use, "overwrites a newer " + key + " if an old message comes again",
+                   "Send it through a log, which keeps the messages of a key in order.");
+  if (overwrites_users_value(uses, use))
+    return spot_at(use, "overwrites " + key + " in the background, whatever a user has saved there",
+                   "Use `create`, or a transaction that expects the old value.");
+  if (const DataUse* const read = pending_read(uses, use))
+    return spot_at(use,
+                   "can change " + wording::group(read->key) + " before " +
+                       wording::group(read->service->name) + " has read it for its message",
+                   "Give each value a key of its own, and let only that subscriber delete it.");
+  if (may_copy_nothing(system, uses, use))
+    return spot_at(use,
+                   "may read " + wording::group(uses[*use.source].key) +
+                       " before it has arrived, and then stores nothing in " + key,
+                   "Send the value in the message, or read it where it was confirmed.");
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> harm_of(const world::System& system, const DataUses& uses,
                                  const DataUse& use) {
   const std::string key = wording::group(use.key);
@@ -264,20 +368,17 @@ std::optional<BlindSpot> harm_of(const world::System& system, const DataUses& us
   if (const DataUse* const count = unreliable_counter(uses, use))
     return spot_at(use,
                    "can get the same number twice from " + wording::group(count->key) +
-                       ", and then overwrites the row of another request",
-                   "Use `{id}`, or what an `add` to a linearizable store returns.");
+                       " or another source, and then overwrites the row of another request",
+                   "Use `{id}`, or number all those rows with one `add` to a linearizable store.");
+  if (is_numbered_by_token(use))
+    return spot_at(use, "overwrites the row of another request if two locks give the same token",
+                   "Use `{id}` in its key.");
   if (may_not_be_merged(use))
     return spot_at(use,
                    "changes " + key + ", and " + wording::group(use.store->name) +
                        " keeps only one of two concurrent changes",
                    "Let that store merge them.");
-  if (writes_back_through_message(uses, use))
-    return spot_at(use,
-                   "overwrites " + key + " with a value that was read before its message was sent",
-                   "Send only the change, and apply it with `append`, `insert` or `add`.");
-  if (overwrites_only_copy_late(uses, use))
-    return spot_at(use, "overwrites a newer " + key + " if an old message comes again",
-                   "Send it through a log, which keeps the messages of a key in order.");
+  if (auto harm = harm_in_background(system, uses, use)) return harm;
   return is_undo(use) ? std::nullopt : harm_of_clearing(uses, use);
 }
 

@@ -206,7 +206,8 @@ std::optional<BlindSpot> relaxation_of(const world::System& system, const DataUs
   return std::nullopt;
 }
 
-// It sees each write that was confirmed before it, without the help of a session.
+}  // namespace
+
 bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& read) {
   const world::Group& store = *read.store;
   if (read.is_cached || read.is_volatile() || !read.action.via.empty()) return false;
@@ -221,8 +222,6 @@ bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& 
     return !write.writes() || !write.meets(read) || quorums_overlap(system, write, read);
   });
 }
-
-}  // namespace
 
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required) {
   const DataUses uses = trace_data(system);

@@ -5,6 +5,9 @@
 
 namespace review {
 
+// It sees each write that was confirmed before it, without the help of a session.
+bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& read);
+
 // For a copy that a request makes, and that some write of its original can leave behind.
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required);
 
