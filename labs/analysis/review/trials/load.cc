@@ -19,7 +19,8 @@ using namespace std::chrono_literals;
 constexpr double kAffordableRequests = 30'000;
 
 Effort curve_effort(const Design& design) {
-  return {.requests = requests_for(design, 20), .events = kBriefEffort.events};
+  return {
+      .requests = requests_for(design, 20), .events = kBriefEffort.events, .gives_verdict = true};
 }
 
 std::string group_over_its_limit(const world::System& system, const outcome::Outcome& outcome) {
@@ -84,6 +85,10 @@ bool is_stable(const LoadResult& load, const Effort& effort) {
   using Direction = QueueTrend::Direction;
   if (!load.point.holds || !load.failures.is_certain) return false;
   if (effort.shows_tail && load.point.is_rough) return false;
+  // Failures come in bursts, so a few of them say little about their share.
+  if (const outcome::Requests& worst = load.failures.requests;
+      effort.gives_verdict && worst.failed < 100 && worst.failed_share() > kMaxFailedShare / 10)
+    return false;
   if (!effort.is_precise) return load.queue.direction <= Direction::shrinking;
   return load.queue.direction == Direction::steady && load.tail.is_certain &&
          has_precise_tail(load);
@@ -382,9 +387,11 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
     if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
     if (!now.point.holds || !has_settled) steady.reset();
     else if (!steady) steady = start;
-    // A precise tail takes far more requests than anything else.
+    // A precise tail takes far more requests than anything else, and so does a queue that is still filling.
+    const bool may_level_off =
+        effort.gives_verdict && now.queue.rises() && !fails && now.busiest.utilization < kSaturated;
     const std::uint64_t budget =
-        now.point.holds && effort.is_precise ? 8 * effort.events : effort.events;
+        (now.point.holds && effort.is_precise) || may_level_off ? 8 * effort.events : effort.events;
     if (before && (experiment.world().event_count() - first_event > budget ||
                    length > 8 * design.assumptions.longest_run))
       return steady && now.point.is_rough ? measure_since(experiment, design, *steady) : now;
@@ -480,6 +487,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
                           {.requests = requests_for(design, 20),
                            .events = 4'000'000,
                            .is_precise = design.requirements.latency.has_value(),
+                           .gives_verdict = true,
                            .shortest = shortest_window_for(design, experiment.rate())});
   all.point.rate = std::min(rate, design.assumptions.simulated_rate);  // Without rounding errors.
   const auto settled = all.point.holds ? std::make_shared<Experiment>(experiment) : nullptr;

@@ -66,11 +66,12 @@ core::Duration affordable_time(const Experiment& experiment);
 
 // How long to go on while the figures are not stable.
 struct Effort {
-  double requests = 0;        // In the first window.
-  std::uint64_t events = 0;   // No further window begins after this many.
-  bool is_precise = false;    // The tail must be known within about a tenth.
-  bool shows_tail = false;    // It should not be rough, as far as those events go.
-  core::Duration shortest{};  // For the first window.
+  double requests = 0;         // In the first window.
+  std::uint64_t events = 0;    // No further window begins after this many.
+  bool is_precise = false;     // The tail must be known within about a tenth.
+  bool shows_tail = false;     // It should not be rough, as far as those events go.
+  bool gives_verdict = false;  // A person is told whether it holds, so a close case gets more time.
+  core::Duration shortest{};   // For the first window.
 };
 inline constexpr Effort kBriefEffort{.requests = 500, .events = 1'000'000};
 

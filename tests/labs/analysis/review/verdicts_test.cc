@@ -137,6 +137,9 @@ TEST(RealLoad, HasOneLimitOnTheCanvasAndInTheReview) {
     EXPECT_EQ(run_briefly(design, [] { return true; }).problem.empty(), factor < 1)
         << summary_of(report);
   }
+  design.requirements =
+      parse_requirements({{"load", std::to_string(static_cast<int>(report.load.knee)) + "/s"}});
+  EXPECT_EQ(quick_review(design).count(Status::missed), 0u) << "At its own knee";
 }
 
 TEST(OverlappingFaults, CountAgainstTwoNodesAndAgainstAvailability) {
