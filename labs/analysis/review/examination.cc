@@ -205,9 +205,10 @@ const std::vector<Soak>& Examination::soaks() {
   return soaks_.emplace(run_soaks(runner_, design_, loads));
 }
 
-const std::vector<OtherSeed>& Examination::other_seeds(double rate) {
+const std::vector<OtherSeed>& Examination::other_seeds(const LoadResult& trial) {
+  const double rate = trial.point.rate;
   if (!other_seeds_.contains(rate))
-    other_seeds_.emplace(rate, try_other_seeds(runner_, design_, rate));
+    other_seeds_.emplace(rate, try_other_seeds(runner_, design_, trial));
   return other_seeds_.at(rate);
 }
 

@@ -35,7 +35,7 @@ class Examination {
   Cost cost();
   // At the usual load and at the peak, as far as they hold in their own trials.
   const std::vector<Soak>& soaks();
-  const std::vector<OtherSeed>& other_seeds(double rate);
+  const std::vector<OtherSeed>& other_seeds(const LoadResult& trial);
   // Of trials/worst_case.h.
   struct Variant {
     std::unique_ptr<Examination> examination{};  // Null if it cannot be run.

@@ -431,7 +431,8 @@ Doubt gap_in_seeds(Examination& examination, Topic topic) {
   const Requirements& required = examination.design().requirements;
   const bool is_at_peak =
       includes_peak(topic) || (topic == Topic::survival && required.must_survive_at_peak());
-  for (const OtherSeed& other : examination.other_seeds(is_at_peak ? required.peak : required.load))
+  for (const OtherSeed& other :
+       examination.other_seeds(is_at_peak ? examination.peak() : examination.usual()))
     if (other.overturned.contains(topic))
       return {"But " + other.difference +
                   ", and then this is no longer met. Set the assumption `seed` to " +

@@ -419,6 +419,12 @@ void warm_up(Experiment& experiment, const Design& design) {
                                                            10 * affordable_time(experiment)));
 }
 
+void warm_caches_as_in(const LoadResult& trial, Experiment& experiment, const Design& design) {
+  if (has_caches(trial.system) && is_good(trial.point, design) &&
+      trial.outcome.from > experiment.now())
+    experiment.run_for(trial.outcome.from - experiment.now());
+}
+
 void await_scaling_in(Experiment& experiment, const Design& design, double events) {
   for (const world::Group& group : design.system.groups) {
     const std::string name(group.kind->descriptor.workers.cooldown), own = setting_of(group, name);

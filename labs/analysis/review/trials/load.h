@@ -100,6 +100,8 @@ LoadResult measure_up_to(Experiment& experiment, const Design& design, core::Dur
 LoadResult measure_until_stable(Experiment& experiment, const Design& design, const Effort& effort);
 // Starts the users, at the experiment's pace.
 void warm_up(Experiment& experiment, const Design& design);
+// Large caches may take minutes until their misses leave the tail. If that trial is good, they get as long.
+void warm_caches_as_in(const LoadResult& trial, Experiment& experiment, const Design& design);
 // An autoscaler may have added nodes for the cold start, which do not stay. If its cooldown is too long to
 // wait for, that is cut short once.
 void await_scaling_in(Experiment& experiment, const Design& design, double events);

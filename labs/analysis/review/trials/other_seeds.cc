@@ -61,13 +61,15 @@ std::set<Topic> topics_missed_in(const LoadResult& load, const Design& design) {
 }
 
 // One of many short windows may be bad by chance, so two longer ones have to agree.
-std::set<Topic> topics_missed_for_good(Experiment& experiment, const Design& design) {
+std::set<Topic> topics_missed_for_good(Experiment& experiment, const Design& design,
+                                       const LoadResult& trial) {
   warm_up(experiment, design);
   const LoadResult glance = measure_window(
       experiment, design, from_seconds(std::clamp(300 / experiment.rate(), 2.0, 60.0)));
   if (is_good(glance.point, design) && glance.point.utilization < 0.85 &&
       topics_missed_in(glance, design).empty())
     return {};
+  warm_caches_as_in(trial, experiment, design);
   const LoadResult first = measure_until_stable(
       experiment, design, {.requests = requests_for(design, 20), .events = kBriefEffort.events});
   std::set<Topic> topics = topics_missed_in(first, design);
@@ -105,29 +107,31 @@ GroupPairs leaders_lost_together(const world::World& world, const Fault& fault) 
 
 }  // namespace
 
-std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, double rate) {
+std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design,
+                                       const LoadResult& trial) {
   constexpr std::size_t kMaxRuns = 24, kMaxNewSeats = 8;
+  const double rate = trial.point.rate;
   const world::System system = aged_system(design, rate);
   std::set<Seat> tried =
       seats_of_leaders(Experiment(runner, system, design.assumptions.seed).world());
   double events_left = rate > kCostlyPeak ? 0 : design.assumptions.soak_events * 1e6 / 3;
   std::size_t seats_left = tried.empty() ? 0 : kMaxNewSeats;
   std::vector<OtherSeed> others;
-  for_other_seeds(runner, system, design.assumptions.seed,
-                  [&](std::uint32_t seed, Experiment& experiment) {
-                    std::string difference;
-                    for (const auto& [group, shard, region] : seats_of_leaders(experiment.world()))
-                      if (seats_left > 0 && tried.emplace(group, shard, region).second)
-                        difference = wording::group(group) + " may elect a leader in " +
-                                     std::string(core::title_of(region));
-                    if (!difference.empty()) --seats_left;
-                    else if (events_left <= 0 || others.size() >= kMaxRuns) return seats_left > 0;
-                    else difference = "leaders and connections may land on other nodes";
-                    others.push_back({seed, difference, topics_missed_for_good(experiment, design),
-                                      experiment.evidence("Another seed", experiment.now())});
-                    events_left -= static_cast<double>(experiment.world().event_count());
-                    return true;
-                  });
+  for_other_seeds(
+      runner, system, design.assumptions.seed, [&](std::uint32_t seed, Experiment& experiment) {
+        std::string difference;
+        for (const auto& [group, shard, region] : seats_of_leaders(experiment.world()))
+          if (seats_left > 0 && tried.emplace(group, shard, region).second)
+            difference = wording::group(group) + " may elect a leader in " +
+                         std::string(core::title_of(region));
+        if (!difference.empty()) --seats_left;
+        else if (events_left <= 0 || others.size() >= kMaxRuns) return seats_left > 0;
+        else difference = "leaders and connections may land on other nodes";
+        others.push_back({seed, difference, topics_missed_for_good(experiment, design, trial),
+                          experiment.evidence("Another seed", experiment.now())});
+        events_left -= static_cast<double>(experiment.world().event_count());
+        return true;
+      });
   return others;
 }
 

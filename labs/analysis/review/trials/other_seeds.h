@@ -12,7 +12,8 @@ struct OtherSeed {
   Evidence run{};
 };
 // Those that put some shard's leader in a new place, and as many more as are cheap.
-std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design, double rate);
+std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design,
+                                       const LoadResult& trial);
 
 // A zone or a region is lost while it has leaders that are apart in the other trials, such as a primary
 // and the leader of its monitors. That replaces a trial's impact if the design does not survive it.

@@ -557,11 +557,12 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
   warm_up(warm, design);
   const core::Time began = warm.now();
   const std::uint64_t first_event = warm.world().event_count();
-  measure_until_stable(warm, design, kBriefEffort);
+  const LoadPoint early = measure_until_stable(warm, design, kBriefEffort).point;
   const double events_per_second =
       static_cast<double>(warm.world().event_count() - first_event + 1) /
           seconds(warm.now() - began) +
       cost_of_new_data(system);
+  if (!is_good(early, design)) warm_caches_as_in(loads.front(), warm, design);
   await_scaling_in(warm, design, 1e6 * (2 + design.assumptions.soak_events));
   return runner.map(loads, [&](const LoadResult& load) {
     const double factor = load.point.rate / usual_rate;

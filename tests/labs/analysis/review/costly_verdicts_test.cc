@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"large-cache-warms-slowly", "", ""},
     {"refused-signups-count", "load", "requests that it refuses"},
     {"undone-booking-is-seen", "", "may still be undone"},
     {"subscriber-joins-late", "rules", "It took no fault"},
