@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/long_outage.h"
+#include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -153,6 +154,8 @@ void check_expiry(Experiment& experiment, const Baseline& baseline, core::Time b
          !is_worse(experiment.account().between(onset, onset + step), baseline.calm.outcome))
     onset += step;
   impact.onset = onset - began;
+  impact.onset_factor =
+      shortening_behind(baseline.design.system, experiment.system(), impact.onset);
 }
 
 // The requests that still succeed may live on cached values or credentials, or fill a queue that nobody reads.

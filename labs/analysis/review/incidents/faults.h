@@ -48,6 +48,7 @@ struct Impact {
   std::optional<core::Duration> recovery{};  // Requests that began later have not failed,
   core::Duration stall{};   // but the first of them have waited this much longer than usual.
   core::Duration onset{};   // If all seemed well at first: when lasting failures began.
+  double onset_factor = 1;  // The run has shortened the time whose end brings them, by this much.
   bool gets_worse = false;  // At first, far fewer requests have failed than in `outcome`.
   // If the repair has done more harm than the fault: when it came. The recovery is then that from the repair.
   std::optional<core::Duration> repaired_after{};

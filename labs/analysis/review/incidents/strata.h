@@ -18,13 +18,13 @@ struct Incident {
   // What goes on failing does so until the repair. If that begins only when something expires, the
   // trial has met it at its freshest. In the long run, any part of its life is left, or even none.
   void add(const Impact& phase, double repair_seconds) {
-    const double longest = seconds(phase.onset);
+    const double longest = seconds(phase.onset) * phase.onset_factor;
     const double grace = longest <= repair_seconds
                              ? longest / 2
                              : repair_seconds * (1 - repair_seconds / longest / 2);
     for (const auto& [name, downtime] : phase.downtimes) {
       downtimes[name] += downtime.seconds + downtime.lasting_share * (repair_seconds - grace);
-      graces[name] += downtime.lasting_share * grace;
+      graces[name] += downtime.lasting_share * grace / phase.onset_factor;
     }
   }
   // What fails even after the repair is estimated to need another one.

@@ -118,6 +118,22 @@ world::System aged_system(const Design& design, double rate) {
   return system;
 }
 
+double shortening_behind(const world::System& drawn, const world::System& aged,
+                         core::Duration delay) {
+  std::optional<double> least;
+  world::System unchanged = aged;
+  for (world::Group& group : unchanged.groups)
+    for (const core::SettingInfo& setting : group.kind->settings)
+      if (core::Duration own{}, used{};
+          setting.late_effect == core::LateEffect::period &&
+          core::parse(setting_of(*drawn.find(group.name), setting.name), own) &&
+          core::parse(setting_of(group, setting.name), used) && own > used) {
+        least = std::min(least.value_or(kCountless), core::to_ms(own) / core::to_ms(used));
+        change_settings(group, {{setting.name, "1s"}});
+      }
+  return delay > 2 * horizon_of(unchanged).length ? least.value_or(1) : 1;
+}
+
 std::string missing_large_values(const world::System& aged, double rate) {
   constexpr double kSoonWritten = 100;
   const double costly = std::clamp(1e6 / rate, kLargeValue, 20e3);  // Bytes.

@@ -49,6 +49,16 @@ TEST(LongTrial, OutlastsCertificatesAndCachedValues) {
                    survive)));
 }
 
+// A repair takes an hour, so few of the certificates that last a day expire before it.
+TEST(LongTrial, CountsAShortenedLifetimeAtItsRealLength) {
+  Design design = design_in("outage-meets-old-certificates");
+  world::System system = design.system;
+  change_settings(system.groups.back(), {{"lifetime", "24h"}});
+  design = with_system(design, system);
+  design.requirements.availability = 0.9995;
+  EXPECT_TRUE(ends_as(Status::met, "", design));
+}
+
 TEST(LongTrial, MeetsAnHourlyJobUnderTheFullLoad) {
   const auto with_job = [](const std::string& time) {
     return small_design(
