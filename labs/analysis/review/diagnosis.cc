@@ -228,9 +228,9 @@ Cause diagnose_backlog(const LoadResult& load) {
   if (full.utilization >= kNearlyFull && !(is_held_up && full.group == own.group)) {
     group = full.group;
     if (group == subscriber.name && own.group_utilization < kComfortable)
-      sentence +=
-          " Only some nodes of " + wording::group(group) +
-          " get messages, so more nodes will not help. Look for too few partitions, or a hot key.";
+      sentence += " Only some nodes of " + wording::group(group) +
+                  " get messages, so more nodes alone will not help. Look for too few partitions, "
+                  "or a hot key.";
     else sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
     if (full.resource == core::Resource::inbox && &hop != &subscriber)
       sentence += " Each waits for " + awaited(hop) + ".";

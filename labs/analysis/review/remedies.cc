@@ -266,6 +266,15 @@ std::size_t match_partitions(world::System& system, const world::Group& subscrib
   return subscriber.count;
 }
 
+bool has_more_partitions(const world::System& before, const world::System& after) {
+  return std::ranges::any_of(after.groups, [&](const world::Group& group) {
+    const std::string_view setting = group.kind->descriptor.workers.partitions;
+    const world::Group* const old = before.find(group.name);
+    return !setting.empty() && old != nullptr &&
+           number_of(group, setting) > number_of(*old, setting);
+  });
+}
+
 // That saves a trip between regions for each call but one.
 void move_callers_to(world::System& system, const world::Group& store) {
   const auto is_far = [&](core::Location place) { return place.region != store.place[0].region; };
@@ -403,10 +412,12 @@ std::string apply_change(const Change& change, Design& design) try {
   world::remove_ignored_settings(system);
   const std::size_t number = act(change, design, system, *group);
   if (guide::format_system_toml(system) == guide::format_system_toml(design.system)) return "";
+  std::string title(remedy.title);
+  if (remedy.action == Action::add_nodes && has_more_partitions(design.system, system))
+    title += ", each with a partition";
   design = with_system(design, system);
-  return strings::replace_all(
-      strings::replace_all(std::string(remedy.title), "{n}", std::to_string(number)), "{}",
-      wording::group(change.group));
+  return strings::replace_all(strings::replace_all(title, "{n}", std::to_string(number)), "{}",
+                              wording::group(change.group));
 } catch (const guide::BadLab&) {
   return "";
 }

@@ -24,6 +24,18 @@ TEST(ReviewedFix, GivesEachNodeOfASubscriberAPartition) {
                    {{"load", "45/s"}})));
 }
 
+TEST(ReviewedFix, SaysThatMoreSubscribersGetMorePartitions) {
+  const Report report = quick_review(
+      small_design("",
+                   api("on.order = 'log.publish placed'") +
+                       "{ name = 'log', kind = 'broker', count = 3 }, { name = 'mail', kind = "
+                       "'service', count = 3, on.'log.placed' = 'work 80ms', "
+                       "settings.workers = 1 }",
+                   {{"load", "60/s"}}),
+      /*tries_fixes=*/true);
+  EXPECT_TRUE(program::has(summary_of(report), ", each with a partition")) << summary_of(report);
+}
+
 TEST(ReviewedFix, MovesAChattyServiceToItsStore) {
   EXPECT_TRUE(is_fixed_at_no_cost(
       "Move the callers of `db`",
