@@ -266,7 +266,7 @@ Cause diagnose_errors(const LoadResult& load) {
   } else if (!fails || hop.contract.offer.is_lock()) {
     sentence += " They wait for " + awaited(hop) + ".";
   } else if (const Busiest& full = load.busiest_in_outage;
-             timeout.empty() && full.utilization >= kSaturated) {
+             timeout.empty() && full.utilization >= kNearlyFull) {
     sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";
     cause.weakness.type = Type::bottleneck;
     cause.weakness.group = full.group;

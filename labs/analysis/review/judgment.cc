@@ -1,5 +1,7 @@
 #include "labs/analysis/review/judgment.h"
 
+#include "labs/analysis/review/premises.h"
+
 namespace review {
 
 Verdict verdict_of(Status status, std::string figure, std::string sentence, Evidence run) {
@@ -38,6 +40,7 @@ Judgment missed_for(const BlindSpot& spot, Weakness::Type type, const Evidence& 
 
 Cause overload_at(Examination& examination, const LoadResult& load) {
   Cause cause = diagnose_overload(load);
+  cause.weakness.sentence += premise_of_job(load);
   const LoadPoint& usual = examination.usual().point;
   if (usual.holds && usual.busiest == cause.weakness.group &&
       cause.weakness.type != Weakness::Type::backlog)

@@ -54,7 +54,27 @@ std::string premise_of_peak(const Design& design) {
              : "";
 }
 
+// A lock can be nearly always taken while no node is busy.
+std::string premise_of_locks(const LoadResult& load) {
+  for (const outcome::Connection& calls : load.outcome.connections)
+    if (load.system.find(calls.callee)->contract.offer.is_lock() &&
+        calls.answer_ms > load.outcome.all.waited_ms / 3)
+      return " Requests also wait " + wording::milliseconds(calls.mean_answer_ms().value_or(0)) +
+             " for a lock at " + wording::group(calls.callee) +
+             ", which may be nearer to its limit than any node.";
+  return "";
+}
+
 }  // namespace
+
+std::string premise_of_job(const LoadResult& load) {
+  if (load.outcome.from != load.worst_job.from || load.periodic_failures.empty()) return "";
+  double share = 0;
+  for (const auto& [period, failed] : load.periodic_failures) share += failed;
+  if (share > 0.8 * load.failures.requests.failed_share()) return "";
+  return " That share is of the " + wording::time(load.outcome.until - load.outcome.from) +
+         " in which it runs. In the long run, it is at least " + wording::percent(share) + ".";
+}
 
 std::string premise_of_peak_length(const Requirements& required) {
   return " The peaks of a week are taken to add up to " +
@@ -87,8 +107,8 @@ std::string premise_of_scans(const world::System& system) {
 
 std::string premises_of_load(Examination& examination) {
   const Design& design = examination.design();
-  return premise_of_answers(examination.peak().outcome) + premise_of_keys(design) +
-         premise_of_peak(design);
+  return premise_of_locks(examination.peak()) + premise_of_answers(examination.peak().outcome) +
+         premise_of_keys(design) + premise_of_peak(design);
 }
 
 }  // namespace review

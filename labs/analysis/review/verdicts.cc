@@ -29,12 +29,14 @@ namespace review {
 namespace {
 
 Judgment judge_load(Examination& examination) {
-  if (const Causes full = diagnose_data(examination.design()); !full.empty())
-    return missed_for(full, "the data does not fit", 2 + full.front().growth);
   const LoadResult& load = examination.peak().point.holds && !examination.usual().point.holds
                                ? examination.usual()
                                : examination.peak();
   const LoadPoint& point = load.point;
+  if (Causes causes = diagnose_data(examination.design()); !causes.empty()) {
+    if (!point.holds) causes.push_back(overload_at(examination, load));
+    return missed_for(causes, "the data does not fit", 2 + causes.front().growth);
+  }
   if (!point.holds) {
     const Cause cause = overload_at(examination, load);
     const std::string figure =
@@ -96,7 +98,10 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   if ((tail_ms <= limit_ms || may_be_bad_luck) && !load.point.waits_grow)
     return {.verdict = verdict_of(
                 Status::not_measured, figure,
-                sentence + " But that is so near the limit that a longer run may " +
+                sentence +
+                    (2 * tail_ms < limit_ms
+                         ? " But the slowest are few or come in bursts, and so a longer run may "
+                         : " But that is so near the limit that a longer run may ") +
                     (tail_ms <= limit_ms ? "miss" : "meet") + " it. Give it more headroom.",
                 load.point.run),
             .causes = {diagnose_latency(examination.runner(), examination.design(), load)},

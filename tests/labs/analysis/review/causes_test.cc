@@ -1,4 +1,5 @@
 // A missed requirement names the place where the time has gone, and not the caller that waits for it.
+#include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/trials/load.h"
 #include "labs/output/review/tables.h"
 #include "tests/labs/analysis/review/designs.h"
@@ -82,6 +83,41 @@ TEST(NamedCause, IsATimerThatHoldsTheWorkersAndNotATimeout) {
       "", api("settings.workers = 1, on.view = 'work 2ms', on.every-60s = 'work 3s'"), {}));
   EXPECT_TRUE(program::has(summary_of(report), "`api.on.every-60s`")) << summary_of(report);
   EXPECT_FALSE(program::has(summary_of(report), "`timeout`")) << summary_of(report);
+}
+
+TEST(NamedCause, SaysWhatShareOfAllRequestsARareJobFails) {
+  EXPECT_TRUE(ends_as(
+      Status::missed, "In the long run, it is at least",
+      small_design("", api("settings.workers = 1, on.view = 'work 2ms', on.every-1h = 'work 60s'"),
+                   {})));
+}
+
+TEST(NamedCause, IsAlsoTheOverloadIfTheDataDoesNotFit) {
+  const Report report = quick_review(
+      small_design("", api("on.view = 'work 200ms; db.get'") + "{ name = 'db', kind = 'database' }",
+                   {{"data", "900 TB"}}));
+  EXPECT_EQ(report.verdicts.back().figure, "the data does not fit");
+  EXPECT_TRUE(program::has(summary_of(report), "of `api`")) << summary_of(report);
+}
+
+TEST(BusiestGroup, IsNamedBesideALockThatIsMostlyTaken) {
+  EXPECT_TRUE(ends_as(Status::met, "for a lock at `locks`",
+                      small_design("",
+                                   api("on.pay = 'locks.acquire all; wait 10ms; db.put'") +
+                                       "{ name = 'db', kind = 'database' }, " +
+                                       "{ name = 'locks', kind = 'coordination' }",
+                                   {{"load", "40/s"}})));
+}
+
+// A burst seldom begins and ends with the second in which most requests fail.
+TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
+  Runner runner{.go_on = [] { return true; }};
+  const Design design = small_design(
+      "deadline = '600ms'",
+      service("api", "count = 1, settings.workers = 1, on.view = 'work exponential(100ms)'"), {});
+  LoadResult load = measure_briefly(runner, design, 6);
+  load.busiest_in_outage.utilization = 0.93;
+  EXPECT_EQ(diagnose_overload(load).weakness.group, "api");
 }
 
 TEST(NamedCause, IsNotWorkThatAStorePutsOffOnPurpose) {
