@@ -105,8 +105,14 @@ std::optional<BlindSpot> unchecked_result(const world::System& system, Consisten
     const auto gives_answer = [&](const DataUse& later) {
       return later.request == use.request && later.reads() && &later > &use;
     };
+    // A tally in memory after the real write is only a statistic.
+    const auto saves_first = [&](const DataUse& earlier) {
+      return use.is_volatile() && earlier.request == use.request && &earlier < &use &&
+             earlier.writes() && !earlier.is_volatile();
+    };
     const bool is_counted = use.function == core::Function::add && !use.action.limit &&
-                            std::ranges::none_of(uses, gives_answer);
+                            std::ranges::none_of(uses, gives_answer) &&
+                            std::ranges::none_of(uses, saves_first);
     const bool is_claimed = use.function == core::Function::create && use.is_volatile();
     if (!(is_counted || is_claimed) || use.step.position == 0 ||
         use.timing != DataUse::Timing::awaited || use.has_private_key() ||
