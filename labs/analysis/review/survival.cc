@@ -202,7 +202,7 @@ Doubt doubt_about_trial(Examination& examination, const Trial& trial, bool is_at
   if (const std::string delay = doubt_about_deadline(examination, trial); !delay.empty())
     return {"But " + delay, impact.run};
   if (impact.unmissed.empty()) return {};
-  return {"But one fault takes all of " + wording::group(impact.unmissed) +
+  return {"But one fault stops all of " + wording::group(impact.unmissed) +
               " or a whole shard of it, which others need. That may show only after the run. Give "
               "it a spare, or its callers a fallback.",
           impact.run};

@@ -9,6 +9,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/reaction.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
 #include "mechanisms/interfaces/endpoint/versions.h"
@@ -316,6 +317,23 @@ std::string needed_group_among(const world::System& system, const Nodes& victims
   return "";
 }
 
+// One shard stands for all in these trials, but a timer or a subscriber may use only a few keys, which lie in another.
+std::string group_with_leaderless_shard(const world::World& world, const Nodes& victims) {
+  const world::System& system = world.system();
+  for (const DataUse& use : trace_data(system)) {
+    if (use.timing == DataUse::Timing::awaited || use.store == nullptr || use.action.fallback ||
+        use.store->cluster_count() == 1 || use.store->kind->leading_role.empty())
+      continue;
+    const Nodes nodes = nodes_of(system, use.store->name);
+    for (std::size_t first = 0; first < nodes.size(); first += use.store->shard_size())
+      if (const auto shard = std::span(nodes).subspan(first, use.store->shard_size());
+          std::ranges::find_first_of(victims, shard) != victims.end() &&
+          leaders_among(world, {shard.begin(), shard.end()}).empty())
+        return use.store->name;
+  }
+  return "";
+}
+
 // Requests that are made more frequent than this would use up a quota that the real ones do not.
 double highest_floor(const Design& design) {
   double floor = std::numeric_limits<double>::infinity();
@@ -502,8 +520,11 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
     check_last_messages(experiment, began, impact);
   if (!impact.is_lasting() && fault.type != FaultType::restart &&
-      (fault.type != FaultType::partition || fault.alike.empty()))
+      (fault.type != FaultType::partition || fault.alike.empty())) {
     impact.unmissed = needed_group_among(experiment.system(), fault.victims);
+    if (impact.unmissed.empty())
+      impact.unmissed = group_with_leaderless_shard(experiment.world(), fault.victims);
+  }
   impact.detection = detection_time(experiment, fault, began);
   if (awaits_detection && !impact.detection && fault.type != FaultType::slow &&
       experiment.now() < began + kDetectionTime) {

@@ -10,6 +10,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
     {"large-cache-warms-slowly", "", ""},
+    {"timer-needs-the-last-shard", "", "a whole shard of it"},
     {"refused-signups-count", "load", "requests that it refuses"},
     {"undone-booking-is-seen", "", "may still be undone"},
     {"subscriber-joins-late", "rules", "It took no fault"},
@@ -239,7 +240,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"promotion-between-two-jobs", "load", "every-2h"},
     {"dashboard-scans-stream-results", "", "traffic keeps growing"},
     {"relapse-after-a-zone", "survive", "is lost, and requests fail"},
-    {"relay-shares-its-topic", "", "takes all of `db-relay`"},
+    {"relay-shares-its-topic", "", "stops all of `db-relay`"},
     {"one-shard-of-a-service", "", "a whole shard of it"},
     {"batch-excuses-another-topic", "survive", "messages wait"},
     {"second-stock-is-too-large", "rules", "reaches 5001"},
