@@ -211,7 +211,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
            " writes. Set the rate and the mix of each group of users, and leave the share out of "
            "the load.";
   if (std::string gap = gap_in_shares(design.system); !gap.empty()) return gap;
-  if (topic == Topic::budget && load.outcome.all.failed_share() >= 0.1)
+  if (topic == Topic::budget && load.failures.requests.failed_share() >= 0.1)
     return "But failed requests cause less traffic. Make it hold the load first.";
   if (topic == Topic::budget) return gap_in_cost(design, load);
   if (topic == Topic::latency && !(load.point.holds && examination.usual().point.holds))

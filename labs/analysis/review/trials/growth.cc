@@ -137,12 +137,37 @@ DataUses as_on_busiest_node(DataUses uses, const world::Group& group,
   return uses;
 }
 
+enum class Luck : std::uint8_t { good, bad };
+
+// Where the users' key chooses the cell or the shard, all that a popular key writes goes to the same one.
+// With bad luck, other popular keys land there too, and its share is three standard deviations too high.
+DataUses as_in_fullest_part(DataUses uses, const world::Group& group, const KeySkew& skew,
+                            Luck luck) {
+  for (DataUse& use : uses) {
+    const auto parts =
+        static_cast<double>(use.store != nullptr ? use.store->cells : use.service->cluster_count());
+    const std::string& key =
+        use.store != nullptr || use.shard_key.empty() ? use.cell_key : use.shard_key;
+    const bool overwrites = use.function == core::Function::put && !use.has_new_keys();
+    if ((use.store != nullptr ? use.store : use.service) != &group || !use.writes() || overwrites ||
+        !mentions(key, "{key}") || !is_users(*use.origin))
+      continue;
+    double factor = std::max(1.0, skew.hottest_share * parts);
+    if (luck == Luck::bad)
+      factor = std::max(skew.hottest_share * parts + 1,
+                        1 + 3 * std::sqrt(skew.same_key_chance * (parts - 1)));
+    use.rate *= std::min(factor, parts);
+  }
+  return uses;
+}
+
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
                                const DataUses& all, const Requirements& required,
-                               const LoadResult& usual) {
+                               const LoadResult& usual, Luck luck = Luck::good) {
   const double capacity = free_bytes(system, group);
   if (capacity <= 0) return std::nullopt;
-  const DataUses uses = as_on_busiest_node(all, group, usual.outcome);
+  const DataUses uses = as_in_fullest_part(as_on_busiest_node(all, group, usual.outcome), group,
+                                           usual.key_skew, luck);
   const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
   const double share = is_log(group) ? fullest_share_of_log(group, usual) : 1;
   const double key_share = usual.key_skew.same_key_chance;
@@ -379,6 +404,14 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
     if (is_log(group) && full_node(system, group, uses, design.requirements, usual))
       return "But a week of messages would not fit on the disks of " + wording::group(group.name) +
              ". Limit the age of its messages.";
+  const world::System young = system_before_growth(design);
+  const DataUses writes = trace_data(young, usual.actions);
+  for (const world::Group& group : young.groups)
+    if (group.cluster_count() > 1 &&
+        full_node(young, group, writes, design.requirements, usual, Luck::bad))
+      return "But popular keys may land together, and fill one node of " +
+             wording::group(group.name) +
+             " within a week. Give it more room, or spread the keys more evenly.";
   for (const DataUse& use : uses)
     if (use.function == core::Function::send && use.store != nullptr &&
         is_unread_queue(system, *use.store))

@@ -104,7 +104,7 @@ std::map<std::string, KeySample> sample_keys(Experiment experiment) {
 
 KeySkew measure_key_skew(const Experiment& warm) {
   const auto grows = [](const DataUse& use) {
-    return use.writes() && mentions(use.key, "{key}") &&
+    return use.writes() && mentions(use.key + use.cell_key + use.shard_key, "{key}") &&
            (use.function != core::Function::put || mentions(use.value, "{result}") ||
             use.has_new_keys());
   };
