@@ -36,7 +36,7 @@ constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
     {"the day", 7, 12},
     {"night|nights|daytime", 0, 12},
     {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
-    {"breakfast|noon|lunch|lunchtime|dinner|rush", 0, 2}};
+    {"breakfast|noon|midday|lunch|lunchtime|dinner|rush", 0, 2}};
 
 // To skip it would make `three evenings` or `some hours each day` shorter than they are.
 void refuse_count(const Phrase& phrase) {
@@ -65,7 +65,7 @@ void refuse_relation(const Phrase& phrase) {
 constexpr std::string_view kOtherWords =
     "the|a|an|our|its|at|on|in|of|during|when|after|before|around|and|plus|or|every|early|late|"
     "first|last|next|big|major|live|new|busy|busiest|peak|peaks|worst|full|half|quarter|top|start|"
-    "beginning|end|hour|hours|hourly|minute|time|times|period|periods|midnight|midday|dawn|month|"
+    "beginning|end|hour|hours|hourly|minute|time|times|period|periods|midnight|dawn|month|"
     "months|monthly|weeks|weekly|year|year's|years|yearly|eve|summer|winter|spring|autumn|fall|"
     "seasons|holiday|black|cyber|christmas|xmas|easter|thanksgiving|flash|sale|sales|launch|"
     "launches|product launch|release|releases|premiere|campaign|campaigns|marketing|promotion|"
@@ -126,7 +126,7 @@ Occasion parse_occasion(Phrase& phrase) {
       {"every quarter hour|every quarter-hour", 4},
       {"every minute", 60}};
   double hourly = 0;
-  const bool recurs = phrase.has_next("every");
+  bool is_all_week = phrase.has_next("every");
   using Word = WeeklyHours::Word;
   WeeklyHours week;
   do {
@@ -135,13 +135,14 @@ Occasion parse_occasion(Phrase& phrase) {
     while (const int named = take_weekdays(phrase)) week.add(Word::weekday, named, 0);
     // In `weekday and weekend evenings`, both words describe the evenings.
     if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
+    is_all_week |= phrase.has_next("summer|winter|spring|autumn|fall|months|weeks|seasons");
     if (phrase.has_next("and|plus|&|or")) week.add_and();
     for (const auto& [words, times] : kTimesAnHour)
       if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, days, hours] : kDaysAndHours)
       if (phrase.has_next(words)) week.add(days == 0 ? Word::hours : Word::other, days, hours);
   } while (skip_word_of_time(phrase));
-  if (!week.total() && hourly == 0 && !recurs) return {};
+  if (!week.total() && hourly == 0 && !is_all_week) return {};
   const Occasion whole = week.total().value_or(Occasion{7, 24});
   if (hourly == 0) return whole;
   if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
