@@ -147,7 +147,7 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
       seed % kRunsPerSkewedRun == 0 ? search.design.assumptions.clock_error : 0s;
   if (skew > 0s) skew_clocks(start, skew, seed);
   if (search.past == nullptr) start.await_elections();
-  if (seed % 4 == 0) raise_small_chances(start, 0.03);
+  const auto raised = seed % 4 == 0 ? raise_small_chances(start, 0.03) : std::vector<std::string>();
   // The first runs each meet a timer.
   if (const std::vector<Period> timers = awaited_timers(start.system());
       !timers.empty() && seed <= 4 * timers.size()) {
@@ -185,6 +185,9 @@ Finding try_seed(Runner& runner, const Search& search, std::uint64_t seed, bool 
     return !result.run.empty() && start.now() + episode.begins > result.run.focus;
   });
   result.sentence += " " + describe_faults(episodes, skew, shrinks) + shortened;
+  if (!raised.empty())
+    result.sentence +=
+        " That run had a higher " + strings::join_list(raised) + ", to meet rare failures sooner.";
   return result;
 }
 

@@ -120,6 +120,11 @@ TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   EXPECT_EQ(diagnose_overload(load).weakness.group, "api");
 }
 
+TEST(NamedCause, IncludesAChanceThatTheSearchHasRaised) {
+  EXPECT_TRUE(
+      ends_as(Status::missed, "a higher `ledger.poison`", design_in("poison-blocks-a-ledger")));
+}
+
 TEST(NamedCause, IsNotWorkThatAStorePutsOffOnPurpose) {
   const Report report = quick_review(small_design(
       "",
