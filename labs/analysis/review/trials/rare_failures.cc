@@ -19,29 +19,44 @@ bool is_behind(const LoadResult& load, const world::Rule& rule) {
 
 constexpr double kOften = 0.8;  // A raised chance.
 
+double share_of_failed_attempts(const outcome::Subscription& messages) {
+  return static_cast<double>(messages.failed) /
+         static_cast<double>(messages.failed + messages.processed + 1);
+}
+
+// How many calls of one attempt can fail. It is 1 if they are retried, so that few attempts fail.
+double calls_in_attempt(const outcome::Subscription& raised) {
+  return std::max(1.0, std::log(1 - share_of_failed_attempts(raised)) / std::log(1 - kOften));
+}
+
+// At the real chance. Retries within an attempt raise it to a power.
+double chance_of_failed_attempt(const outcome::Subscription& raised, double chance) {
+  const double tries = std::log(share_of_failed_attempts(raised)) / std::log(kOften);
+  return std::min(
+      1.0, calls_in_attempt(raised) * std::pow(chance, std::max(1.0, std::floor(tries + 0.3))));
+}
+
 // The share of lost messages is a power of the chance: 1 if a message fails in every attempt, and else
 // the number of attempts. A run with frequent failures shows that power. If it has lost hardly any, the
 // rule of three gives a bound.
 double share_of_dead_letters(const outcome::Subscription& raised, double chance) {
-  const auto failed = static_cast<double>(raised.failed),
-             all = static_cast<double>(raised.published);
-  if (failed == 0) return 0;
-  const double lost_share = std::min(1.0, std::max(3.0, static_cast<double>(raised.lost)) / all);
-  // An attempt may have several calls that can fail.
-  const double calls =
-      std::max(1.0, std::log(1 - failed / (failed + static_cast<double>(raised.processed) + 1)) /
-                        std::log(1 - kOften));
-  return std::pow(std::min(1.0, calls * chance),
+  if (raised.failed == 0) return 0;
+  const double lost_share = std::min(
+      1.0, std::max(3.0, static_cast<double>(raised.lost)) / static_cast<double>(raised.published));
+  return std::pow(std::min(1.0, calls_in_attempt(raised) * chance),
                   std::max(1.0, std::log(lost_share) / std::log(kOften)));
 }
 
 // The steady state may have met none of a rare request or a timer, so the handlers are asked too.
-double messages_per_second(const LoadResult& usual, const outcome::Subscription& of) {
+double messages_per_second(const Design& design, const LoadResult& usual,
+                           const outcome::Subscription& of) {
   double measured = 0, computed = 0;
   for (const outcome::Subscription& messages : usual.outcome.subscriptions)
     if (messages.broker == of.broker && messages.topic == of.topic)
       measured = std::max(measured, usual.outcome.per_second(messages.published));
-  for (const DataUse& use : trace_data(usual.system, usual.actions))
+  // In the system of a run, the users are off until a command starts them.
+  const world::System system = system_under_load(design, design.requirements.load);
+  for (const DataUse& use : trace_data(system, usual.actions))
     if (use.function == core::Function::send && use.store != nullptr &&
         use.store->name == of.broker &&
         (use.store->contract.offer.has_one_topic ||
@@ -85,6 +100,61 @@ bool serves_messages(const world::System& system, const world::Group& group) {
     return std::ranges::any_of(subscriber.connections, &core::Connection::subscribes) &&
            (&subscriber == &group || std::ranges::count(subscriber.to, group.name) > 0);
   });
+}
+
+std::vector<OwnSetting> chances_behind_messages(const world::System& system) {
+  std::vector<OwnSetting> chances = own_settings(system, core::LateEffect::chance);
+  std::erase_if(chances, [&](const OwnSetting& setting) {
+    const double own = number_of(*setting.group, setting.name);
+    return own <= 0 || own >= kOften || !serves_messages(system, *setting.group);
+  });
+  return chances;
+}
+
+outcome::Subscription counterpart(const outcome::Subscription& of,
+                                  const std::vector<outcome::Subscription>& all) {
+  const auto same = std::ranges::find_if(all, [&](const outcome::Subscription& other) {
+    return std::tie(other.broker, other.topic, other.subscriber) ==
+           std::tie(of.broker, of.topic, of.subscriber);
+  });
+  return same == all.end() ? outcome::Subscription{} : *same;
+}
+
+// The tightest rule about that subscriber, or about one to which it sends messages.
+std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber) {
+  std::set<std::string> waiting{strings::to_lower(subscriber)};
+  for (const DataUse& use : trace_data(design.system))
+    if (use.function == core::Function::send && use.store != nullptr &&
+        use.service->name == subscriber && use.timing == DataUse::Timing::message)
+      for (const world::Group& next : design.system.groups)
+        for (const core::Connection& to : next.connections)
+          if (to.subscribes && to.group == use.store->name)
+            waiting.insert(strings::to_lower(next.name));
+  std::optional<core::Duration> least;
+  for (const world::Rule& rule : design.requirements.rules)
+    if (rule.type == world::Rule::Type::max_lag && waiting.contains(rule.subscriber))
+      least = std::min(least.value_or(rule.lag), rule.lag);
+  return least;
+}
+
+// How many attempts a message gets in that time if they all fail. It errs on the low side.
+double attempts_within(core::Duration lag, Experiment experiment, const Design& design,
+                       const outcome::Subscription& of) {
+  for (const OwnSetting& setting : chances_behind_messages(design.system))
+    experiment.set(setting.group->name, setting.name, "1");
+  const core::Time began = experiment.now();
+  const auto so_far = [&] {
+    return counterpart(of, experiment.account().subscriptions(began, experiment.now()));
+  };
+  experiment.set_pace({.floor = 0.2, .ceiling = 0.2});
+  for (const Period& timer : timers_of(experiment.system())) experiment.start_job(timer);
+  while (so_far().failed == 0 && experiment.now() < began + 2min + longest_work(design.system))
+    experiment.run_for(outcome::kTick);
+  experiment.give("load off");
+  experiment.run_for(std::clamp<core::Duration>(lag - outcome::kTick, 0s, 10min));
+  const outcome::Subscription all = so_far();
+  return std::max(1.0, std::floor(static_cast<double>(all.failed) /
+                                  static_cast<double>(std::max<std::uint64_t>(1, all.published))));
 }
 
 // Whether a breaker or an ejection lasts longer than it does by default.
@@ -195,10 +265,8 @@ Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
   Experiment experiment = *usual.settled;
   double chance = 0;
   std::vector<std::string> names;
-  for (const OwnSetting& setting : own_settings(design.system, core::LateEffect::chance)) {
-    const double own = number_of(*setting.group, setting.name);
-    if (own <= 0 || own >= kOften || !serves_messages(design.system, *setting.group)) continue;
-    chance += own;
+  for (const OwnSetting& setting : chances_behind_messages(design.system)) {
+    chance += number_of(*setting.group, setting.name);
     names.push_back(wording::group(setting.full_name()));
     experiment.set(setting.group->name, setting.name, core::text(kOften));
   }
@@ -214,18 +282,24 @@ Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design) {
   experiment.give("load off");
   const std::vector<outcome::Subscription> drained = drain_subscriptions(experiment);
   for (outcome::Subscription messages : raised.outcome.subscriptions) {
-    const auto is_same = [&](const outcome::Subscription& other) {
-      return std::tie(other.broker, other.topic, other.subscriber) ==
-             std::tie(messages.broker, messages.topic, messages.subscriber);
-    };
-    messages.lost = std::ranges::find_if(drained, is_same)->lost;
-    const double in_week = messages_per_second(usual, messages) * kWeek;
+    messages.lost = counterpart(messages, drained).lost;
+    const double in_week = messages_per_second(design, usual, messages) * kWeek;
     if (share_of_dead_letters(messages, chance) * in_week > 0.1)
       return {"But with " + strings::join_list(names) + ", some messages for " +
                   wording::group(messages.subscriber) +
                   " may fail in all their attempts within a week. Allow more attempts in " +
                   wording::group(messages.broker) + ", or make failures rarer.",
               raised.point.run};
+    if (const auto lag = allowed_lag(design, messages.subscriber);
+        lag && messages.failed > 0 &&
+        in_week * std::pow(chance_of_failed_attempt(messages, chance),
+                           attempts_within(*lag, *usual.settled, design, messages)) >
+            0.1)
+      return {
+          "But with " + strings::join_list(names) + ", some messages for " +
+              wording::group(messages.subscriber) +
+              " may need so many attempts within a week that they are late. Let it retry sooner.",
+          raised.point.run};
   }
   return {};
 }

@@ -15,7 +15,7 @@ std::vector<std::string> raise_small_chances(Experiment& experiment, double leas
 Doubt gap_in_rare_failures(const Experiment& settled, const Design& design,
                            const check::Lags& usual);
 
-// A message that fails in every attempt may come once in a million. `usual` must hold.
+// A message that fails in every attempt, or until it is late, may come once in a million. `usual` must hold.
 Doubt gap_in_dead_letter_odds(const LoadResult& usual, const Design& design);
 // A rule about lag allows no exception. So timers also run while every cached value has just expired.
 Doubt gap_in_cold_jobs(const LoadResult& usual, const Design& design);
