@@ -104,6 +104,30 @@ Delay polling_delay(const world::System& system, const DataUses& uses, const Dat
   return delay;
 }
 
+// A run may never have had a message for the one key whose lock a timer or a slow request holds.
+Delay longest_wait_for_lock(const world::System& system, const DataUses& uses,
+                            const std::string& subscriber) {
+  const DataUses locks = trace_locks(system);
+  Delay longest;
+  for (const DataUse& own : locks) {
+    const auto is_on_way = [&](const Hop& hop) {
+      return hop.caller->contract.offer.is_topic() && hop.callee->name == subscriber;
+    };
+    if (std::ranges::none_of(own.path, is_on_way)) continue;
+    for (const DataUse& held : locks) {
+      if (held.step == own.step || held.has_private_key() || !held.meets(own)) continue;
+      world::System holders{.groups = {*held.service}};
+      for (const DataUse& call : uses)
+        if (call.function == core::Function::call && held.precedes(call) &&
+            call.timing == held.timing && holders.find(call.store->name) == nullptr)
+          holders.groups.push_back(*call.store);
+      if (const core::Duration time = longest_work(holders); time > longest.time)
+        longest = {time, {"a lock that " + wording::group(held.service->name) + " holds"}};
+    }
+  }
+  return longest;
+}
+
 // A subscriber's lag is counted from its own message. That may be sent by another subscriber, which lags
 // too, or by a timer that polls for work, or wait for a cache to write back.
 Delay longest_delay_before(Examination& examination, const std::string& subscriber) {
@@ -126,6 +150,9 @@ Delay longest_delay_before(Examination& examination, const std::string& subscrib
     if (std::pair(delay.is_unbounded, delay.time) > std::pair(longest.is_unbounded, longest.time))
       longest = delay;
   }
+  const Delay lock = longest_wait_for_lock(examination.design().system, uses, subscriber);
+  longest.time += lock.time;
+  std::ranges::copy(lock.groups, std::back_inserter(longest.groups));
   return longest;
 }
 

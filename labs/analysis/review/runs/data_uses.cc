@@ -145,6 +145,7 @@ class DataTracer {
   }
   bool is_complete() const { return visits_left_ >= 0; }
   const std::vector<NestedLocks>& nested_locks() const { return nested_locks_; }
+  const DataUses& locks() const { return locks_; }
 
  private:
   // A request on its way. Its function, key and value are those that the current group has received.
@@ -321,6 +322,7 @@ class DataTracer {
       if (!held.precedes(lock)) nested_locks_.push_back({lock, held});
     }
     flow.locks.push_back(lock);
+    locks_.push_back(lock);
   }
 
   // It runs as often as a later step has failed. A delete or a count only takes back what was there.
@@ -361,7 +363,7 @@ class DataTracer {
   const CallGraph graph_;
   std::size_t hops_ = 0;
   int visits_left_ = 2000;  // The paths through a graph can be very many.
-  DataUses uses_;
+  DataUses uses_, locks_;
   std::vector<NestedLocks> nested_locks_;
 };
 
@@ -474,6 +476,13 @@ bool can_trace_all_data(const world::System& system) {
   DataTracer tracer(system, none, Traffic::with_undos);
   tracer.run();
   return tracer.is_complete();
+}
+
+DataUses trace_locks(const world::System& system) {
+  const ActionCounts none;
+  DataTracer tracer(system, none);
+  tracer.run();
+  return tracer.locks();
 }
 
 std::vector<NestedLocks> nested_locks(const world::System& system) {

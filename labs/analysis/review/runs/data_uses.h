@@ -126,6 +126,8 @@ DataUses trace_possible_data(const world::System& system);
 // False if there are too many paths through the system, so that some of its uses are missing.
 bool can_trace_all_data(const world::System& system);
 
+// The steps that take a lock, which the other traces leave out.
+DataUses trace_locks(const world::System& system);
 // A request waits for the second of these locks while it holds the first.
 struct NestedLocks {
   DataUse held, awaited;

@@ -11,6 +11,7 @@ TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetP
 const KnownDesign kCostlyDesigns[] = {
     {"large-cache-warms-slowly", "", ""},
     {"timer-needs-the-last-shard", "", "a whole shard of it"},
+    {"timer-holds-one-lock", "", "a lock that `cron` holds"},
     {"refused-signups-count", "load", "requests that it refuses"},
     {"undone-booking-is-seen", "", "may still be undone"},
     {"subscriber-joins-late", "rules", "It took no fault"},
