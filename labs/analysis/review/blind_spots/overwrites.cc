@@ -80,6 +80,24 @@ bool clears_more_than_copied(const DataUses& uses, const DataUse& removal) {
          std::ranges::any_of(uses, changes_it);
 }
 
+// Once the original is gone, a second attempt reads nothing, and stores that over the copy.
+bool lets_retry_copy_nothing(const world::System& system, const DataUses& uses,
+                             const DataUse& removal) {
+  const auto is_overwritten = [&](const DataUse* copy) {
+    if (copy->function != Function::put || !copy->source || copy->is_conditional ||
+        copy->is_guarded() || copy->is_marked() || mentions(copy->key, "{result}"))
+      return false;
+    const DataUse& read = uses[*copy->source];
+    return read.function == Function::get && !read.required && !read.expected &&
+           !mentions(read.key, "{item}") &&
+           !repeats_of(system,
+                       {read.path.begin(),
+                        read.path.begin() + static_cast<std::ptrdiff_t>(read.shared_hops(removal))})
+                .empty();
+  };
+  return clears(removal) && std::ranges::any_of(copies_before(uses, removal), is_overwritten);
+}
+
 // In between, the key has neither its old value nor its new one.
 bool clears_before_writing(const DataUses& uses, const DataUse& removal) {
   const auto refills_it = [&](const DataUse& write) {
@@ -231,8 +249,16 @@ bool writes_back_through_message(const DataUses& uses, const DataUse& write) {
                               &Hop::is_awaited);
 }
 
-// A queue hands out the next message while an earlier one waits for its second delivery. If the request has
-// stored its value elsewhere too, that only leaves a stale copy.
+// The brokers and topics on its way.
+std::vector<std::pair<const world::Group*, std::string>> topics_of(const DataUse& use) {
+  std::vector<std::pair<const world::Group*, std::string>> topics;
+  for (const Hop& hop : use.path)
+    if (hop.caller->contract.offer.is_topic()) topics.emplace_back(hop.caller, hop.request);
+  return topics;
+}
+
+// A queue hands out the next message while an earlier one waits for its second delivery, and even a log keeps
+// no order between two topics. If the request has stored its value elsewhere too, that only leaves a stale copy.
 bool overwrites_only_copy_late(const DataUses& uses, const DataUse& write) {
   const auto is_original = [&](const DataUse& other) {
     return other.request == write.request && other.timing == Timing::awaited && other.writes() &&
@@ -240,10 +266,12 @@ bool overwrites_only_copy_late(const DataUses& uses, const DataUse& write) {
   };
   const auto differs = [&](const DataUse& other) {
     return is_users_write(other) && other.meets(write) &&
+           (!write.arrives_in_order() ||
+            (other.timing == Timing::message && topics_of(other) != topics_of(write))) &&
            (other.function != write.function || other.value != write.value ||
             mentions(write.value, "{"));
   };
-  return write.timing == Timing::message && !write.arrives_in_order() && !write.is_volatile() &&
+  return write.timing == Timing::message && !write.is_volatile() &&
          (write.function == Function::put || write.function == Function::del) &&
          !write.has_private_key() && !write.is_key_guarded() &&
          !mentions(write.value, "{result}") && std::ranges::none_of(uses, is_original) &&
@@ -307,7 +335,8 @@ bool may_copy_nothing(const world::System& system, const DataUses& uses, const D
                              (read->action.via.empty() && !is_fresh(system, uses, *read)));
 }
 
-std::optional<BlindSpot> harm_of_clearing(const DataUses& uses, const DataUse& use) {
+std::optional<BlindSpot> harm_of_clearing(const world::System& system, const DataUses& uses,
+                                          const DataUse& use) {
   const std::string does = (use.function == Function::del ? "deletes " : "resets ") +
                            (use.key == "{item}" ? "a scanned row" : wording::group(use.key));
   if (clears_before_copying(uses, use))
@@ -326,6 +355,10 @@ std::optional<BlindSpot> harm_of_clearing(const DataUses& uses, const DataUse& u
     return spot_at(
         use, does + " with whatever was written since it made the copy",
         "Give each write a key of its own, or clear it in a transaction that expects that value.");
+  if (lets_retry_copy_nothing(system, uses, use))
+    return spot_at(use,
+                   does + ", so a second attempt finds nothing there and stores that over the copy",
+                   "Store the copy with `create`.");
   return std::nullopt;
 }
 
@@ -337,8 +370,10 @@ std::optional<BlindSpot> harm_in_background(const world::System& system, const D
                    "overwrites " + key + " with a value that was read before its message was sent",
                    "Send only the change, and apply it with `append`, `insert` or `add`.");
   if (overwrites_only_copy_late(uses, use))
-    return spot_at(use, "overwrites a newer " + key + " if an old message comes again",
-                   "Send it through a log, which keeps the messages of a key in order.");
+    return spot_at(use,
+                   "overwrites a newer " + key + " if an old message comes again or comes late",
+                   "Send all its changes through one topic of a log, which keeps the messages of a "
+                   "key in order.");
   if (overwrites_users_value(uses, use))
     return spot_at(use, "overwrites " + key + " in the background, whatever a user has saved there",
                    "Use `create`, or a transaction that expects the old value.");
@@ -379,7 +414,7 @@ std::optional<BlindSpot> harm_of(const world::System& system, const DataUses& us
                        " keeps only one of two concurrent changes",
                    "Let that store merge them.");
   if (auto harm = harm_in_background(system, uses, use)) return harm;
-  return is_undo(use) ? std::nullopt : harm_of_clearing(uses, use);
+  return is_undo(use) ? std::nullopt : harm_of_clearing(system, uses, use);
 }
 
 }  // namespace

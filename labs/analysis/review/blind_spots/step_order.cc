@@ -13,6 +13,40 @@ namespace {
 using core::Function;
 using Timing = DataUse::Timing;
 
+// To delete the original of what the mark holds is only to tidy up.
+bool is_work_of(const DataUses& uses, const DataUse& mark, const DataUse& step) {
+  const bool tidies_up = step.function == Function::del && mark.source &&
+                         mentions(mark.value, "{result}") && uses[*mark.source].meets(step);
+  return step.request == mark.request && step.has_effect() && step.step != mark.step && !tidies_up;
+}
+
+// That check stops the handler before this work, or its result decides on a step that leads there.
+bool decides_on(const DataUses& uses, const DataUse& check, const DataUse& work) {
+  if (check.timing == Timing::message && (check.function == Function::create || check.expected))
+    return check.precedes(work);
+  const auto index = static_cast<std::size_t>(&check - uses.data());
+  return std::ranges::any_of(uses, [&](const DataUse& step) {
+    return step.action.is_conditional() && (step.source == index || step.counter == index) &&
+           step.action.uses_result() && work.shared_hops(step) == step.path.size();
+  });
+}
+
+// Some check of its key guards work that may not be done yet when it is written, wherever these steps run.
+bool guards_unfinished_work(const DataUses& uses, const DataUse& mark) {
+  for (const DataUse& check : uses) {
+    if (!check.has_same_store(mark) || check.key != mark.key ||
+        (&check != &mark && !check.precedes(mark)))
+      continue;
+    for (const DataUse& work : uses)
+      if (is_work_of(uses, mark, work) && !work.is_volatile() && !work.precedes(mark) &&
+          std::ranges::all_of(std::span(work.path).subspan(work.shared_hops(mark)),
+                              &Hop::is_awaited) &&
+          decides_on(uses, check, work))
+        return true;
+  }
+  return false;
+}
+
 // A handler marks its request as seen, and only then does its work. After a crash, the mark turns the
 // second attempt away. A user who is declined knows of that, but not one whose work is skipped.
 bool is_early_mark(const world::System& system, const DataUses& uses, const DataUse& mark) {
@@ -27,14 +61,16 @@ bool is_early_mark(const world::System& system, const DataUses& uses, const Data
            (mark.has_new_keys() ? later.action.is_conditional() : is_skipped(later));
   };
   // A counter lets the second attempt through, unless it is that of one request.
-  if (mark.timing == Timing::timer || mark.is_volatile() ||
+  if (mark.timing == Timing::timer || (mark.is_volatile() && !mark.has_private_key()) ||
       (mark.function == Function::add && !mark.has_new_keys()))
     return false;
   // On a key that requests share, the next request is the second attempt.
   const bool comes_again = !mark.has_new_keys() || !repeats_of(system, mark.path).empty();
-  return comes_again &&
+  if (!comes_again) return false;
+  if (mark.function != Function::del && guards_unfinished_work(uses, mark)) return true;
+  return !mark.is_volatile() &&
          std::any_of(&mark + 1, uses.data() + uses.size(), [&](const DataUse& later) {
-           return later.request == mark.request && later.has_effect() && later.step != mark.step &&
+           return is_work_of(uses, mark, later) &&
                   (later.service == mark.service || mark.precedes(later)) && depends_on_it(later);
          });
 }

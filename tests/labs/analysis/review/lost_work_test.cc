@@ -196,6 +196,53 @@ TEST(KeyOfASecond, IsSharedByItsRequests) {
   EXPECT_FALSE(can_be_stale("level:{value}"));
 }
 
+// Of a subscriber `w` with those handlers, behind a log.
+std::string doubt_about_subscriber(const std::string& publishers, const std::string& handlers,
+                                   const std::string& more = "") {
+  return first_doubt(
+      publishers, "{ name = 'log', kind = 'broker', count = 3 }, { name = 'w', kind = 'service', " +
+                      handlers + " }, " + more + kOneStore);
+}
+
+TEST(Mark, MustNotGuardWorkThatMayBeUnfinished) {
+  const auto doubt = [](const std::string& steps, const std::string& more = "") {
+    return doubt_about_subscriber("on.order = 'log.publish placed'",
+                                  "on.'log.placed' = '" + steps + "'", more);
+  };
+  const std::string check = "db.txn expect seen:{id} \"\"; ", mark = "db.put seen:{id} 1";
+  const std::string work = "db.put order:{id}", unless = " unless {result}=1";
+  EXPECT_EQ(doubt(check + work + "; " + mark), "none");
+  EXPECT_EQ(doubt("db.get seen:{id}; " + work + unless + "; " + mark), "none");
+  for (const std::string& found :
+       {doubt(check + mark + "; " + work),
+        doubt("db.get seen:{id}; " + work + unless + " & " + mark),
+        doubt("redis.create order:{id}; " + work, "{ name = 'redis', kind = 'cache' }, "),
+        doubt("db.add seen:{id}; orders.save up-to 1",
+              "{ name = 'orders', kind = 'service', on.save = '" + work + "' }, ")})
+    EXPECT_TRUE(program::has(found, "before its work")) << found;
+}
+
+TEST(SecondAttempt, MustNotCopyWhatTheFirstHasDeleted) {
+  const auto doubt = [](const std::string& operation) {
+    return doubt_about_subscriber("on.upload = 'db.put up:{id} {value}; log.publish uploaded'",
+                                  "on.'log.uploaded' = 'db.get up:{id}; db." + operation +
+                                      " doc:{id} {result}; db.delete up:{id}'");
+  };
+  EXPECT_TRUE(program::has(doubt("put"), "finds nothing there"));
+  EXPECT_EQ(doubt("create"), "none");
+}
+
+TEST(TwoTopics, OfALogHaveNoOrderBetweenThem) {
+  const std::string save = "on.'log.saved' = 'db.put {key} {value}'";
+  EXPECT_EQ(
+      doubt_about_subscriber("on.save = 'log.publish saved', on.edit = 'log.publish saved'", save),
+      "none");
+  EXPECT_TRUE(program::has(
+      doubt_about_subscriber("on.save = 'log.publish saved', on.remove = 'log.publish removed'",
+                             save + ", on.'log.removed' = 'db.delete {key}'"),
+      "comes late"));
+}
+
 TEST(Job, ThatOnlyOneNodeRunsHasNoSpare) {
   const auto is_pinned = [](const std::string& condition) {
     return job_of_one_node(
