@@ -189,14 +189,20 @@ bool writes_back(const DataUse& read, const DataUse& write) {
 // A scan returns only the first keys, and a search has too few keys to show that.
 bool copies_part_of_scan(const DataUses& uses, const DataUse& copy) {
   for (const DataUse& scan : uses) {
-    if (!mentions(copy.key, "{item}") || !scan.searches() || scan.request != copy.request) continue;
+    const bool is_looked_up = mentions(copy.key, "{result}") && scan.precedes(copy) &&
+                              std::ranges::any_of(copy.path, &Hop::is_manifold);
+    if (!(mentions(copy.key, "{item}") || is_looked_up) || !scan.searches() ||
+        scan.request != copy.request)
+      continue;
     double keys = 0;
     std::map<std::string, double> counted;  // By pattern.
     bool is_drained = false;
     for (const DataUse& write : uses) {
       if (!write.writes() || !write.meets(scan)) continue;
       if (write.request != scan.request && scan.leaves_out(write)) return true;
-      is_drained |= write.function == Function::del && write.request == scan.request;
+      // A step in between may have replaced the result that `each` goes through.
+      is_drained |= write.function == Function::del && write.request == scan.request &&
+                    (!write.action.each || (write.source && uses[*write.source].searches()));
       counted[write.key] = std::max(counted[write.key], variants_of(write.key, *write.origin));
     }
     for (const auto& [pattern, count] : counted) keys += pattern == "{item}" ? 0 : count;

@@ -12,6 +12,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"large-cache-warms-slowly", "", ""},
     {"timer-needs-the-last-shard", "", "a whole shard of it"},
     {"timer-holds-one-lock", "", "a lock that `cron` holds"},
+    {"poller-deletes-the-wrong-rows", "", "first keys that a scan finds"},
     {"refused-signups-count", "load", "requests that it refuses"},
     {"undone-booking-is-seen", "", "may still be undone"},
     {"subscriber-joins-late", "rules", "It took no fault"},
