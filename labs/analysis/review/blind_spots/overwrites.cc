@@ -18,10 +18,13 @@ using Timing = DataUse::Timing;
 
 // --- Steps that clear a key.
 
+// It leaves nothing there, or only a marker such as `ordered-{id}`.
 bool clears(const DataUse& use) {
+  const auto is_in_value = [&](std::string_view data) { return mentions(use.value, data); };
+  constexpr std::string_view kData[] = {"{value}", "{result}", "{item}", kNewNumber};
   return use.step.position > 0 && !use.is_volatile() &&
          (use.function == Function::del ||
-          (use.function == Function::put && !mentions(use.value, "{")));
+          (use.function == Function::put && std::ranges::none_of(kData, is_in_value)));
 }
 
 bool is_users_write(const DataUse& use) {
@@ -80,6 +83,15 @@ bool clears_more_than_copied(const DataUses& uses, const DataUse& removal) {
          std::ranges::any_of(uses, changes_it);
 }
 
+// Each node runs the timer of that step, and none has claimed the tick before.
+bool runs_on_several_nodes(const DataUses& uses, const DataUse& step) {
+  return step.timing == Timing::timer && step.origin->count > 1 &&
+         std::ranges::none_of(uses, [&](const DataUse& claim) {
+           return claim.function == Function::create && mentions(claim.key, "{tick}") &&
+                  claim.precedes(step);
+         });
+}
+
 // Once the original is gone, a second attempt reads nothing, and stores that over the copy.
 bool lets_retry_copy_nothing(const world::System& system, const DataUses& uses,
                              const DataUse& removal) {
@@ -88,12 +100,12 @@ bool lets_retry_copy_nothing(const world::System& system, const DataUses& uses,
         copy->is_guarded() || copy->is_marked() || mentions(copy->key, "{result}"))
       return false;
     const DataUse& read = uses[*copy->source];
-    return read.function == Function::get && !read.required && !read.expected &&
-           !mentions(read.key, "{item}") &&
-           !repeats_of(system,
-                       {read.path.begin(),
-                        read.path.begin() + static_cast<std::ptrdiff_t>(read.shared_hops(removal))})
-                .empty();
+    if (read.function != Function::get || read.required || read.expected) return false;
+    // A second scan would not find that row, but a message about it comes again.
+    if (mentions(read.key, "{item}") && !read.is_sent_as_message()) return false;
+    const auto shared = std::span(read.path).first(read.shared_hops(removal));
+    return !repeats_of(system, {shared.begin(), shared.end()}).empty() ||
+           (runs_on_several_nodes(uses, read) && !copy->has_private_key());
   };
   return clears(removal) && std::ranges::any_of(copies_before(uses, removal), is_overwritten);
 }
@@ -307,8 +319,13 @@ const DataUse* fetched_value(const DataUses& uses, const DataUse& copy) {
       !mentions(copy.value, "{result}") || !(copy.has_private_key() || copy.extends()))
     return nullptr;
   const DataUse& read = uses[*copy.source];
+  // A request that saves no value of its own is there to pass on that of an earlier one.
+  const bool brings_value = std::ranges::any_of(uses, [&](const DataUse& own) {
+    return own.request == read.request && saves_users_value(own);
+  });
   const auto is_fetched = [&](const DataUse& saved) {
-    return saved.request == read.request && saves_users_value(saved) && saved.meets(read);
+    return (saved.request == read.request || !brings_value) && saves_users_value(saved) &&
+           saved.meets(read);
   };
   return read.timing == Timing::message && std::ranges::any_of(uses, is_fetched) ? &read : nullptr;
 }
@@ -331,8 +348,12 @@ bool may_copy_nothing(const world::System& system, const DataUses& uses, const D
     return saves_users_value(saved) && saved.meets(*read) &&
            (saved.precedes(*read) || saved.shared_hops(*read) == saved.path.size());
   };
-  return read != nullptr && (std::ranges::none_of(uses, comes_first) ||
-                             (read->action.via.empty() && !is_fresh(system, uses, *read)));
+  const auto is_sent_along = [&](const DataUse& saved) {
+    return saved.request == copy.request && saves_users_value(saved);
+  };
+  return read != nullptr && std::ranges::any_of(uses, is_sent_along) &&
+         (std::ranges::none_of(uses, comes_first) ||
+          (read->action.via.empty() && !is_fresh(system, uses, *read)));
 }
 
 std::optional<BlindSpot> harm_of_clearing(const world::System& system, const DataUses& uses,

@@ -22,7 +22,7 @@ bool is_work_of(const DataUses& uses, const DataUse& mark, const DataUse& step) 
 
 // That check stops the handler before this work, or its result decides on a step that leads there.
 bool decides_on(const DataUses& uses, const DataUse& check, const DataUse& work) {
-  if (check.timing == Timing::message && (check.function == Function::create || check.expected))
+  if (check.timing != Timing::awaited && (check.function == Function::create || check.expected))
     return check.precedes(work);
   const auto index = static_cast<std::size_t>(&check - uses.data());
   return std::ranges::any_of(uses, [&](const DataUse& step) {
@@ -61,7 +61,8 @@ bool is_early_mark(const world::System& system, const DataUses& uses, const Data
            (mark.has_new_keys() ? later.action.is_conditional() : is_skipped(later));
   };
   // A counter lets the second attempt through, unless it is that of one request.
-  if (mark.timing == Timing::timer || (mark.is_volatile() && !mark.has_private_key()) ||
+  if ((mark.timing == Timing::timer && !mark.is_sent_as_message()) ||
+      (mark.is_volatile() && !mark.has_private_key()) ||
       (mark.function == Function::add && !mark.has_new_keys()))
     return false;
   // On a key that requests share, the next request is the second attempt.

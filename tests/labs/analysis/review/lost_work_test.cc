@@ -243,6 +243,47 @@ TEST(TwoTopics, OfALogHaveNoOrderBetweenThem) {
       "comes late"));
 }
 
+TEST(MessageOfATimer, ComesAgainLikeAnyOther) {
+  const auto doubt = [](const std::string& steps) {
+    return doubt_about_subscriber(
+        "on.order = 'db.put due:{id}'", "on.'log.found' = '" + steps + "'",
+        "{ name = 'job', kind = 'service', count = 1, on.every-1s = 'db.scan due:; log.publish "
+        "found {item} each' }, { name = 'out', kind = 'database' }, ");
+  };
+  EXPECT_EQ(doubt("out.put {key} shipped; db.delete {key}"), "none");
+  EXPECT_TRUE(
+      program::has(doubt("out.create seen:{key} 1; out.put sent:{key} 1"), "before its work"));
+  EXPECT_TRUE(program::has(doubt("db.get {key}; out.put {key} {result}; db.delete {key}"),
+                           "finds nothing there"));
+}
+
+TEST(SecondAttempt, CanBeThatOfAnotherNodeWithTheSameTimer) {
+  const auto doubt = [](const std::string& batch) {
+    return first_doubt("on.log = 'db.append buf {id}', on.every-5s = 'db.get buf; db.put " + batch +
+                       " {result}; db.txn expect buf {result} put buf -'");
+  };
+  EXPECT_TRUE(program::has(doubt("batch:{tick}"), "finds nothing there"));
+  EXPECT_EQ(doubt("batch:{id}"), "none");
+}
+
+TEST(Marker, ClearsAKeyAsADeleteDoes) {
+  EXPECT_TRUE(
+      program::has(first_doubt("on.save = 'db.put cart:{key}', on.checkout = 'db.get cart:{key}; "
+                               "db.put cart:{key} ordered-{id}; db.put order:{id} {result}'"),
+                   "before it has stored the copy"));
+}
+
+TEST(Draft, CanChangeBeforeASubscriberCopiesIt) {
+  const auto doubt = [](const std::string& steps) {
+    return doubt_about_subscriber(
+        "on.save = 'db.put draft:{key}', on.submit = 'log.publish submitted'",
+        "on.'log.submitted' = '" + steps + "'");
+  };
+  EXPECT_TRUE(program::has(doubt("db.get draft:{key}; db.put final:{id} {result}"),
+                           "has read it for its message"));
+  EXPECT_EQ(doubt("db.put final:{id} {value}"), "none");
+}
+
 TEST(Job, ThatOnlyOneNodeRunsHasNoSpare) {
   const auto is_pinned = [](const std::string& condition) {
     return job_of_one_node(
