@@ -62,9 +62,10 @@ struct WorkloadControls {
 
 // The names of the settings that, beside its machine, limit how many requests a node can serve.
 struct WorkerSettings {
-  std::string_view count{};     // How many requests it works on at once.
-  std::string_view time{};      // The CPU time of one.
-  std::string_view cooldown{};  // How long an autoscaler keeps the nodes that it no longer needs.
+  std::string_view count{};       // How many requests it works on at once.
+  std::string_view time{};        // The CPU time of one.
+  std::string_view autoscaled{};  // A setting and the value that turns its autoscaler on.
+  std::string_view cooldown{};    // How long an autoscaler keeps the nodes that it no longer needs.
   // Of each connection to a broker: how many messages a subscribing node takes at once.
   std::string_view concurrency{};
   // Of a broker's companion: at most this many nodes of each subscriber get messages.
@@ -114,6 +115,7 @@ struct ConsistencyModes {
   std::string_view without_causes{};     // It may show a write before one that has led to it.
   std::string_view without_counters{};   // Of two concurrent adds, only one may count.
   std::string_view without_sets{};       // Of two concurrent inserts, only one may stay.
+  std::string_view siblings{};           // A put after a get replaces only what that get has seen.
   // These are settings of a connection to it.
   std::string_view own_writes{};       // A user never sees less than they have written,
   std::string_view monotonic_reads{};  // or than they have seen before.
@@ -180,7 +182,8 @@ struct Descriptor {
   Properties properties{};  // With default settings, in a group of the usual size.
   // Settings of the connections to it, unless they say otherwise: `route=table retry.attempts=5`.
   std::string_view connection_defaults{};
-  bool has_routing_table = false;  // As in core::Offer.
+  bool has_routing_table = false;   // As in core::Offer.
+  bool recognizes_retries = false;  // It applies a write once, however often its caller tries.
   bool takes_shards = false;  // Callers can hash keys over shards of it, though it is no store.
   // Settings of its own connections to stores that have a client library.
   std::string_view library_defaults{};

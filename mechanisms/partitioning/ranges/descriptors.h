@@ -28,6 +28,7 @@ inline constexpr core::Descriptor kRanges{
                    core::Property::available},
     .connection_defaults = "route=table retry.attempts=5",
     .has_routing_table = true,
+    .recognizes_retries = true,
     .copies_setting = "copies",
     .remedies = kRangesRemedies,
 };

@@ -37,6 +37,7 @@ inline constexpr core::Descriptor kShard{
     .properties = {core::Property::linearizable, core::Property::durable},
     .connection_defaults = "route=table retry.attempts=5",
     .has_routing_table = true,
+    .recognizes_retries = true,
     .companion = {.kind = "placement"},
     .remedies = kShardRemedies,
 };

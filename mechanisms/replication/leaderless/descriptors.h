@@ -42,7 +42,7 @@ inline constexpr core::Descriptor kDynamo{
              .local_quorum = "quorum=local",
              .read_repair = "read_repair",
              .background_repair = "anti_entropy_every"},
-    .consistency = {.stand_ins = "quorum=sloppy"},
+    .consistency = {.stand_ins = "quorum=sloppy", .siblings = "conflicts=siblings"},
     .provides = {core::Interface::store},
     .operations = core::kBasicOperations,
     .why_no_scans = "it places keys by their hash, and has a quorum only for one key at a time",

@@ -30,6 +30,7 @@ inline constexpr core::Descriptor kMultiLeader{
     .consistency = {.without_causes = "causal=false",
                     .without_counters = "merge=newest merge=siblings merge=union",
                     .without_sets = "merge=newest",
+                    .siblings = "merge=siblings",
                     .own_writes = "session=all session=read_your_writes",
                     .monotonic_reads = "session=all session=monotonic_reads",
                     .causal = "session=all"},

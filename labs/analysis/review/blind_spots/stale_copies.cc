@@ -125,7 +125,8 @@ bool reads_the_past(const DataUse& read, Consistency required) {
 
 // A request that is only passed on keeps its number, by which some stores know a second attempt.
 bool is_recognized(const DataUses& uses, const DataUse& write) {
-  return expects_retries(*write.store) && std::ranges::all_of(uses, [&](const DataUse& use) {
+  return write.store->kind->descriptor.recognizes_retries &&
+         std::ranges::all_of(uses, [&](const DataUse& use) {
            return use.shared_hops(write) < use.path.size() || use.step.position == 0 ||
                   use.action.operation == handlers::kForward;
          });

@@ -23,10 +23,12 @@ bool is_retried_by_sidecar(const world::System& system, const Hop& hop) {
          !tries_once(*sidecar, *hop.callee);
 }
 
-// A store that expects retries may have forgotten the first attempt by then.
+// So do the callers of some stores. One that recognizes retries may have forgotten the first attempt.
 bool is_retried_unnoticed(const Hop& hop) {
-  return hop.caller != nullptr && hop.callee != nullptr &&
-         !hop.callee->kind->descriptor.data.write_ids.empty() && expects_retries(*hop.callee) &&
+  if (hop.caller == nullptr || hop.callee == nullptr) return false;
+  const core::Descriptor& callee = hop.callee->kind->descriptor;
+  return mentions(callee.connection_defaults, kAttemptsSetting) &&
+         (!callee.recognizes_retries || !callee.data.write_ids.empty()) &&
          !tries_once(*hop.caller, *hop.callee);
 }
 
@@ -43,11 +45,6 @@ bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
 
 }  // namespace
 
-bool expects_retries(const world::Group& callee) {
-  return callee.kind->has_local_store &&
-         mentions(callee.contract.offer.connection_defaults, kAttemptsSetting);
-}
-
 std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path) {
   const std::vector<OwnSetting> settings = own_settings(system);
   std::vector<std::size_t> lengths;
@@ -61,7 +58,7 @@ std::vector<std::size_t> repeats_of(const world::System& system, const std::vect
 const Hop* first_retry(const world::System& system, const std::vector<Hop>& path) {
   const std::vector<OwnSetting> settings = own_settings(system);
   for (const Hop& hop : path)
-    if (hop.callee != nullptr && !expects_retries(*hop.callee) &&
+    if (hop.callee != nullptr && !hop.callee->kind->descriptor.recognizes_retries &&
         (is_retried(hop, settings) || is_retried_by_sidecar(system, hop)))
       return &hop;
   return nullptr;

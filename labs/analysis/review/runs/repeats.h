@@ -4,9 +4,6 @@
 
 namespace review {
 
-// The callers of some stores retry without being told to, and the store knows an attempt by its number.
-bool expects_retries(const world::Group& callee);
-
 // The lengths of those beginnings of the path that end in such a hop.
 std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path);
 // The first call on that path whose caller gives up on an attempt, and makes a new one. Null if there is none.

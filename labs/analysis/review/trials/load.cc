@@ -427,13 +427,10 @@ void warm_caches_as_in(const LoadResult& trial, Experiment& experiment, const De
 
 void await_scaling_in(Experiment& experiment, const Design& design, double events) {
   for (const world::Group& group : design.system.groups) {
-    const std::string name(group.kind->descriptor.workers.cooldown), own = setting_of(group, name);
-    const auto is_of_autoscaler = [&](const auto& setting) {
-      return setting.first.starts_with(name.substr(0, name.rfind('.') + 1));
-    };
+    const core::WorkerSettings& workers = group.kind->descriptor.workers;
+    const std::string name(workers.cooldown), own = setting_of(group, name);
     core::Duration cooldown{};
-    if (!core::parse(own, cooldown) || std::ranges::none_of(group.settings, is_of_autoscaler))
-      continue;
+    if (!has_any_setting(group, workers.autoscaled) || !core::parse(own, cooldown)) continue;
     const core::Duration waited =
         measure_up_to(experiment, design, cooldown * 3 / 2, events).usage.length;
     if (waited > cooldown) continue;
