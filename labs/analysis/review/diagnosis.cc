@@ -44,12 +44,23 @@ const world::Group& slowest_hop(const LoadResult& load, const world::Group& star
   }
 }
 
-const world::Group& slowest_users(const LoadResult& load) {
-  const auto slowest = std::ranges::max_element(
-      load.outcome.user_groups, {},
-      [](const outcome::Endpoint& users) { return latency_ms(users.requests, 0.99); });
-  if (slowest != load.outcome.user_groups.end()) return *load.system.find(slowest->name);
-  return *std::ranges::find_if(load.system.groups, world::is_users);
+// Of the users who send that class of requests, those who fail most often, or else the slowest.
+const world::Group& users_of(const LoadResult& load, const std::string& endpoint,
+                             const std::string& name) {
+  const auto harm = [&](const world::Group& users) {
+    const outcome::Requests* const sent = load.outcome.requests_of(users.name);
+    const bool calls_it = !handlers_behind(load.system, requests_to(endpoint, users.name)).empty();
+    return std::tuple(users.name == name, is_users(users), calls_it,
+                      sent != nullptr ? sent->failed_share() : 0,
+                      sent != nullptr ? latency_ms(*sent, 0.99) : 0);
+  };
+  return *std::ranges::max_element(load.system.groups, {}, harm);
+}
+const world::Group& failing_users(const LoadResult& load) {
+  return users_of(load, load.failures.endpoint, load.failures.users);
+}
+const world::Group& slow_users(const LoadResult& load) {
+  return users_of(load, load.tail.endpoint, load.tail.users);
 }
 
 std::string awaited(const world::Group& group) {
@@ -76,7 +87,7 @@ core::Duration longest_work_of_requests(world::System system) {
 std::string describe_short_timeout(const LoadResult& load) {
   const outcome::Requests& worst = load.failures.requests;
   if (worst.failed == 0) return "";
-  const world::Group& users = slowest_users(load);
+  const world::Group& users = failing_users(load);
   const core::Duration work = longest_work_of_requests(load.system),
                        deadline = longest_deadline(load.system);
   const std::string_view setting = users.kind->descriptor.load.deadline;
@@ -248,7 +259,7 @@ Cause diagnose_backlog(const LoadResult& load) {
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
-  const world::Group& hop = slowest_hop(load, slowest_users(load));
+  const world::Group& hop = slowest_hop(load, failing_users(load));
   const std::string timeout = describe_short_timeout(load);
   const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
   Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
@@ -417,11 +428,11 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
     return diagnose_brief_queues(load, *slow);
   // The means of the connections say little about a rare request, so a trace comes first, and
   // then its own steps.
-  const world::Group* const traced =
-      load.system.find(slow ? slow->slowest_group()
-                            : group_with_longest_step(load.system, load.tail.endpoint,
-                                                      from_seconds(load.tail.ms / 1000 / 3)));
-  const world::Group& hop = traced != nullptr ? *traced : slowest_hop(load, slowest_users(load));
+  const world::Group* const traced = load.system.find(
+      slow ? slow->slowest_group()
+           : group_with_longest_step(load.system, requests_to(load.tail.endpoint, load.tail.users),
+                                     from_seconds(load.tail.ms / 1000 / 3)));
+  const world::Group& hop = traced != nullptr ? *traced : slowest_hop(load, slow_users(load));
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
@@ -433,8 +444,7 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
             describe_wait(load.system, hop, lock);
   else if (is_users(hop))
     where = "The slowest requests spend their time between the users and the servers.";
-  else if (const world::Group& users = slowest_users(load);
-           std::ranges::count(users.to, hop.name) > 0)
+  else if (const world::Group& users = slow_users(load); std::ranges::count(users.to, hop.name) > 0)
     where += describe_wait(load.system, users, hop);
   return {.weakness = {Type::slow_path, hop.name, where + example, point.run},
           .suspects = {stores.begin(), stores.end()}};

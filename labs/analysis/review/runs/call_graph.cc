@@ -348,12 +348,12 @@ HandlerNames handlers_only_behind(const world::System& system, const Starts& sta
   return names;
 }
 
-std::string group_with_longest_step(const world::System& system, const std::string& endpoint,
+std::string group_with_longest_step(const world::System& system, const Starts& starts,
                                     core::Duration least) {
   const CallGraph graph = trace_calls(system);
   const std::set<std::string> awaited = groups_that_users_wait_for(system);
   std::string slowest;
-  for (const CallGraph::Visit* const visit : visits_behind(system, graph, requests_to(endpoint)))
+  for (const CallGraph::Visit* const visit : visits_behind(system, graph, starts))
     for (const handlers::ParallelActions& step : visit->handler)
       for (const handlers::Action& action : step)
         if (const std::string& group = system.groups[visit->group].name;

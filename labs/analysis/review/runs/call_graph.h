@@ -53,8 +53,8 @@ std::set<std::string> subscribers_behind(const world::System& system, const Star
 using HandlerNames = std::set<std::pair<std::string, std::string>>;  // Each after its group's name.
 HandlerNames handlers_behind(const world::System& system, const Starts& starts);
 HandlerNames handlers_only_behind(const world::System& system, const Starts& starts);
-// The group with the longest step that this endpoint can wait for, if that takes at least so long. Or else empty.
-std::string group_with_longest_step(const world::System& system, const std::string& endpoint,
+// The group with the longest step that those can wait for, if that takes at least so long. Or else empty.
+std::string group_with_longest_step(const world::System& system, const Starts& starts,
                                     core::Duration least);
 std::set<std::string> groups_that_users_wait_for(const world::System& system);
 // That group, and all that its lines lead to. A line from a broker leads to a subscriber.

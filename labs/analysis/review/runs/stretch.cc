@@ -236,6 +236,21 @@ double seconds_to_reach(const world::World& world, const world::Group& relay) {
   return longest;
 }
 
+std::vector<Failures> failures_by_class(const outcome::Outcome& outcome) {
+  std::vector<Failures> classes{{kAllRequests, outcome.all}};
+  for (const auto& [endpoint, requests] : outcome.endpoints)
+    classes.push_back({class_name(endpoint), requests, endpoint});
+  for (const auto& [users, requests] : outcome.user_groups)
+    classes.push_back({"requests of " + wording::group(users), requests, "", users});
+  for (const auto& [users, endpoint, requests] : outcome.shared_endpoints)
+    if (const outcome::Requests* const all = outcome.requests_of(users);
+        !is_store_request(endpoint) && (all == nullptr || requests.ended() < all->ended()))
+      classes.push_back(
+          {class_name(endpoint) + " of " + wording::group(users), requests, endpoint, users});
+  std::ranges::sort(classes, {}, &Failures::name);
+  return classes;
+}
+
 }  // namespace
 
 std::string class_name(const std::string& endpoint) {
@@ -243,15 +258,9 @@ std::string class_name(const std::string& endpoint) {
 }
 
 RequestClasses request_classes(const outcome::Outcome& outcome) {
-  RequestClasses classes{{kAllRequests, outcome.all}};
-  for (const auto& [endpoint, requests] : outcome.endpoints)
-    classes[class_name(endpoint)] = requests;
-  for (const auto& [users, requests] : outcome.user_groups)
-    classes["requests of " + wording::group(users)] = requests;
-  for (const auto& [users, endpoint, requests] : outcome.shared_endpoints)
-    if (const outcome::Requests* const all = outcome.requests_of(users);
-        !is_store_request(endpoint) && (all == nullptr || requests.ended() < all->ended()))
-      classes[class_name(endpoint) + " of " + wording::group(users)] = requests;
+  RequestClasses classes;
+  for (const Failures& of_class : failures_by_class(outcome))
+    classes[of_class.name] = of_class.requests;
   return classes;
 }
 
@@ -268,9 +277,9 @@ Failures worst_failures(const outcome::Outcome& outcome) {
   Failures worst{.requests = outcome.all};
   // All requests stand for a class that does no worse.
   const double notable = worst.are_too_many() ? 1.5 * outcome.all.failed_share() : 0;
-  for (const auto& [name, requests] : request_classes(outcome))
-    if (requests.failed_share() > std::max(notable, worst.requests.failed_share()))
-      worst = {.name = name, .requests = requests};
+  for (const Failures& of_class : failures_by_class(outcome))
+    if (of_class.requests.failed_share() > std::max(notable, worst.requests.failed_share()))
+      worst = of_class;
   worst.is_certain = is_certain(worst.requests) || (notable > 0 && is_certain(outcome.all));
   return worst;
 }
@@ -308,6 +317,7 @@ Tail slowest_tail(const Experiment& experiment, const outcome::Outcome& outcome,
     tails.push_back(tail_of(experiment.account().requests(outcome.from, outcome.until, filter),
                             sections_of(experiment, outcome, filter), latency));
     tails.back().name = name;
+    tails.back().users = filter.group;
     if (filter.endpoints.size() == 1) tails.back().endpoint = filter.endpoints[0];
   }
   if (tails.empty()) return {};

@@ -21,7 +21,8 @@ RequestClasses request_classes(const outcome::Outcome& outcome);
 struct Failures {
   std::string name = kAllRequests;
   outcome::Requests requests{};
-  bool is_certain = true;  // On which side of kMaxFailedShare that share is.
+  std::string endpoint{}, users{};  // Empty if that class has several.
+  bool is_certain = true;           // On which side of kMaxFailedShare that share is.
 
   bool are_too_many() const { return requests.failed_share() >= kMaxFailedShare; }
   std::string clause() const;  // "3 % of the `checkout` requests fail"
@@ -32,6 +33,7 @@ Failures worst_failures(const outcome::Outcome& outcome);
 struct Tail {
   std::string name = kAllRequests;
   std::string endpoint{};  // If that class has only one.
+  std::string users{};     // If it is that of one group.
   double median_ms = 0, ms = 0;
   std::uint64_t samples = 0;  // Of the rarest such class.
   double relative_error = 0;  // One standard error of `ms`.

@@ -37,7 +37,9 @@ std::optional<SlowRequest> trace_next_requests(Experiment experiment, const Load
   requests::RequestIndex index;
   index.scan_more_rows(recording, recording.size(), recording.size());
   const auto distance = [&](const requests::Request& request) {
-    return request.outcome == core::Outcome::ok
+    const std::string& users = header.nodes[recording.at(request.row).event.node - 1].group;
+    return request.outcome == core::Outcome::ok &&
+                   (load.tail.users.empty() || users == load.tail.users)
                ? std::abs(core::to_ms(request.took) / load.tail.ms - 1)
                : 1;
   };

@@ -19,6 +19,28 @@ TEST(NamedCause, IsTheCalleeOfARareEndpoint) {
                                    {{"latency", "p99 < 200ms"}})));
 }
 
+TEST(NamedCause, LiesBehindTheUsersWhoAreHarmed) {
+  const std::string shop =
+      "{ kind = 'users', to = ['shop'], settings.rate = 196 }, "
+      "{ name = 'staff', kind = 'users', to = ['admin'], settings = { rate = 4, request.search = 1 "
+      "} }, " +
+      service("shop", "on.search = 'work 2ms'");
+  EXPECT_TRUE(
+      ends_as(Status::missed, "wait for `admin`",
+              design_of("group = [" + shop + service("admin", "on.search = 'wait 150ms'") + "]",
+                        {{"load", "200/s"}, {"latency", "p99 of search < 100 ms"}})));
+  const std::string analysts =
+      "{ name = 'bi', kind = 'users', to = ['admin'], settings = { rate = 0.002, "
+      "request.report = 1, deadline = '10s', to.admin.timeout = '10s' } }, ";
+  EXPECT_TRUE(ends_as(Status::missed, "raise `bi.deadline`",
+                      design_of("group = [" + shop + analysts +
+                                    service("admin",
+                                            "count = 1, settings.workers = 1, on.search = 'work "
+                                            "2ms', on.report = 'work 9s'") +
+                                    "]",
+                                {{"load", "200/s"}})));
+}
+
 TEST(NamedCause, IsTheLinkBetweenTwoRegions) {
   EXPECT_TRUE(
       ends_as(Status::missed, "between `api` in Ireland and `db` in Virginia",
