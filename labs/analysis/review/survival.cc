@@ -208,19 +208,6 @@ Doubt doubt_about_trial(Examination& examination, const Trial& trial, bool is_at
           impact.run};
 }
 
-// Requests that a fault has held up go on together, and that is when one overwrites what another has saved.
-Doubt doubt_about_updates(Examination& examination) {
-  const Design& design = examination.design();
-  if (design.requirements.survival->may_lose_writes ||
-      std::ranges::count(hazards_of(design.system), core::Weakness::lost_update) == 0)
-    return {};
-  const Causes& lost = examination.wrong_effects(core::Weakness::lost_update);
-  if (lost.empty()) return {};
-  return {"But an update that a request has confirmed can be overwritten. " +
-              lost.front().weakness.sentence,
-          lost.front().weakness.run};
-}
-
 // What no trial could have shown.
 std::string doubt_about_survival(Examination& examination, const std::vector<FaultType>& types) {
   const Design& design = examination.design();
@@ -272,7 +259,6 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
   if (const std::string doubt = doubt_about_survival(examination, types);
       !doubt.empty() && verdict.status == Status::met)
     add_doubt(verdict, {"But " + doubt});
-  if (verdict.status == Status::met) add_doubt(verdict, doubt_about_updates(examination));
   return survived;
 }
 

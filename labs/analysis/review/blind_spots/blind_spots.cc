@@ -2,10 +2,9 @@
 
 #include "labs/analysis/review/blind_spots/alternatives.h"
 #include "labs/analysis/review/blind_spots/failovers.h"
-#include "labs/analysis/review/blind_spots/overwrites.h"
-#include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/histories/ledger.h"
+#include "labs/analysis/review/proofs/kept_writes.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -94,11 +93,16 @@ bool is_mere_copy(const DataUses& uses, const DataUse& use) {
                 ? write.action.when == use.action.when && write.action.unless == use.action.unless
                 : write.step.group == use.step.group && use.is_conditional);
   };
-  return std::ranges::any_of(uses, [&](const DataUse& other) {
-    return other.request == use.request && !other.is_volatile() && other.key == use.key &&
-           (use.value == "{result}" ||
-            (other.writes() && other.value == use.value && always_comes_with_it(other)));
-  });
+  const auto deletes_original = [&](const DataUse& other) {
+    return other.request == use.request && other.function == Function::del &&
+           !other.is_volatile() && other.key == use.key;
+  };
+  return std::ranges::none_of(uses, deletes_original) &&
+         std::ranges::any_of(uses, [&](const DataUse& other) {
+           return other.request == use.request && !other.is_volatile() && other.key == use.key &&
+                  (use.value == "{result}" ||
+                   (other.writes() && other.value == use.value && always_comes_with_it(other)));
+         });
 }
 
 // It writes the user's value, and no store gets that under any key.
@@ -512,8 +516,7 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   if (const auto choice = choice_not_to_write(system)) spots.push_back(*choice);
   for (const DataUse& use : trace_data(system))
     if (const auto buffered = loss_in_buffers(use)) spots.push_back(*buffered);
-  std::ranges::move(losses_between_steps(system), std::back_inserter(spots));
-  std::ranges::move(harmful_overwrites(system), std::back_inserter(spots));
+  std::ranges::move(gaps_in_kept_writes(system), std::back_inserter(spots));
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
     if (const auto spot = doubt_about_write(uses, use)) spots.push_back(*spot);

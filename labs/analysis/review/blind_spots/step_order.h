@@ -4,8 +4,6 @@
 
 namespace review {
 
-std::vector<BlindSpot> losses_between_steps(const world::System& system);
-
 // A fault seldom strikes at the very moment of such a write.
 std::optional<BlindSpot> stored_fallback(const world::System& system);
 

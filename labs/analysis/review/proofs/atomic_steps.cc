@@ -1,6 +1,7 @@
 #include "labs/analysis/review/proofs/atomic_steps.h"
 
 #include "labs/analysis/review/blind_spots/failovers.h"
+#include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/runs/repeats.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/store/access.h"
@@ -28,22 +29,6 @@ std::size_t count_checks(const DataUse& use) {
   return checks;
 }
 
-// A key that a scan has returned begins with the prefix of that scan, or with what both ends of its range share.
-std::string pattern_of(const DataUses& uses, const DataUse& use) {
-  if (use.key != "{item}" || !use.action.each || !use.source) return use.key;
-  const DataUse& scan = uses[*use.source];
-  if (!scan.searches() || scan.path.back().is_optional) return use.key;
-  std::string prefix = scan.key;
-  if (!scan.is_in_transaction() && scan.action.arguments.size() > 1)
-    prefix.erase(std::ranges::mismatch(prefix, scan.action.arguments[1]).in1, prefix.end());
-  return prefix + use.key;
-}
-
-bool has_statement(const DataUse& use, transactions::Op statement) {
-  return use.is_in_transaction() &&
-         std::ranges::count(use.action.arguments, core::name_of(statement)) > 0;
-}
-
 // Two steps that both add `{result}` may have read different values. So such an amount is named after its step.
 Amount amount_of(const DataUse& use) {
   if (!mentions(without_placeholders(use.value, kOfRequest), "{")) return Amount(use.value);
@@ -63,8 +48,8 @@ void add_statement(const DataUse& use, const StoredKey& key, std::vector<KeyChan
     if (use.required) change.required = number_in(*use.required);
   } else if (use.function == Function::add) {
     // `change` adds to the value that was read, and so it overwrites an earlier `add` or `put`.
-    const bool overwrites = has_statement(use, Op::change) &&
-                            (has_statement(use, Op::add) || has_statement(use, Op::put));
+    const bool overwrites =
+        use.has_statement(Op::change) && (use.has_statement(Op::add) || use.has_statement(Op::put));
     if (overwrites && is_written) change.replacement = kAnyValue;
     change.added += amount_of(use);
   } else {
@@ -85,9 +70,9 @@ void blur_overlapping_writes(std::vector<KeyChange>& changes) {
 
 void add_steps(const world::System& system, AtomicSteps& steps) {
   const std::size_t first_request = steps.empty() ? 0 : steps.back().request + 1;
-  const DataUses uses = trace_possible_data(system);
+  const Lineage lineage(system);
   std::map<std::size_t, std::size_t> indexes;  // By the step's own hop.
-  for (const DataUse& use : uses) {
+  for (const DataUse& use : lineage.uses()) {
     const auto [index, is_new] = indexes.emplace(use.path.back().id, steps.size());
     if (is_new)
       steps.push_back({.use = use,
@@ -96,7 +81,7 @@ void add_steps(const world::System& system, AtomicSteps& steps) {
                        .repeats = repeats_of(system, use.path),
                        .loss_on_the_way = loss_on_the_way(system, use)});
     if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
-    add_statement(use, {use.store->name, pattern_of(uses, use)}, steps[index->second].changes);
+    add_statement(use, {use.store->name, use.key}, steps[index->second].changes);
   }
   for (AtomicStep& step : steps) blur_overlapping_writes(step.changes);
 }

@@ -164,11 +164,24 @@ class DataTracer {
       bindings[static_cast<std::size_t>(Placeholder::result)] = result;
       if (is_of_feed) bindings[static_cast<std::size_t>(Placeholder::id)] = kIdOfChange;
       if (locks.empty()) bindings[static_cast<std::size_t>(Placeholder::token)] = "0";
+      if (timing != Timing::timer || service != origin || is_sent_as_message())
+        bindings[static_cast<std::size_t>(Placeholder::tick)] = "0";
       // A message does not say who has caused it.
       if (timing == Timing::message)
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
           bindings[static_cast<std::size_t>(sender)] = "0";
       return handlers::substitute(text, bindings);
+    }
+
+    // A caller may have passed its own result on, as the key or the value.
+    void note_test(const handlers::Action& next) {
+      const std::string test =
+          next.when + next.unless + (next.compares_result() || next.each ? "{result}" : "");
+      const bool is_own = mentions(test, "{result}");
+      tested.reset();
+      if (mentions(resolve(test), kNewNumber)) tested = counter;
+      else if (mentions(resolve(test), "{result}")) tested = is_own ? source : value_source;
+      tests_fallback = may_have_fallback && (is_own || tested);
     }
   };
 
@@ -218,6 +231,7 @@ class DataTracer {
     flow.shard_key = flow.action.scatters ? "" : flow.key;
     if (flow.service->kind->descriptor.routes_to_cells) flow.cell_key = flow.key;
     flow.action = {};
+    flow.note_test(flow.action);
     flow.result.clear();
     flow.value_source = flow.source;
     for (std::size_t step = 0; step < visit.handler.size(); ++step)
@@ -267,7 +281,9 @@ class DataTracer {
          .is_awaited = !is_undo && action.via != handlers::kOutbox,
          .is_optional = is_undo || action.each || action.is_conditional() || action.fallback,
          .has_fallback = action.fallback.has_value(),
-         .is_manifold = is_undo || action.fans_out()});
+         .is_manifold = is_undo || action.fans_out(),
+         .is_undo = is_undo});
+    before.note_test(action);
     const Function received = flow.function == Function::send ? Function::put : flow.function;
     const std::vector<KeyOperation> operations = operations_of(action, callee, received);
     for (const KeyOperation& operation : operations) {
@@ -348,6 +364,7 @@ class DataTracer {
     if (sent.function == Function::call && answer.result == "{result}" && !is_users(*sent.service))
       uses_[traced - 1].returns = answer.source;
     if (!call.action.is_conditional()) caller.guards = answer.guards;
+    caller.may_have_fallback |= answer.may_have_fallback;
     if (!answer.result.empty())
       std::tie(caller.result, caller.source, caller.counter) =
           std::tie(answer.result, answer.source, answer.counter);

@@ -3,6 +3,7 @@
 // difference which service takes a step, or whether it is written as part of a transaction.
 #pragma once
 #include "labs/analysis/review/runs/action_tally.h"
+#include "mechanisms/interfaces/store/access.h"
 
 namespace review {
 
@@ -22,6 +23,7 @@ struct Hop {
   bool is_optional = false;    // The next step may run without it.
   bool has_fallback = false;   // If it fails, its caller goes on with a value of its own.
   bool is_manifold = false;    // It is a fan-out or an undo, and so it may run any number of times.
+  bool is_undo = false;
 };
 
 // One read or write of a key, one message or one call, as the result of one kind of request.
@@ -56,6 +58,9 @@ struct DataUse {
   std::vector<Hop> path{};               // Its own is the last.
   std::optional<std::size_t> source{};   // The index of the read that `{result}` comes from.
   std::optional<std::size_t> counter{};  // And that of the add that kNewNumber comes from.
+  // The read or the add whose result its own condition tests, or whose words `each` goes through.
+  std::optional<std::size_t> tested{};
+  bool tests_fallback = false;  // That result may be the value of an `or`.
   std::optional<std::size_t>
       returns{};  // For a call: the index of the read that its answer comes from.
 
@@ -81,6 +86,10 @@ struct DataUse {
            action.limit;
   }
   bool is_in_transaction() const { return action.operation == name_of(core::Function::txn); }
+  bool has_statement(transactions::Op statement) const {
+    return is_in_transaction() &&
+           std::ranges::count(action.arguments, core::name_of(statement)) > 0;
+  }
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   // Also if a timer has sent that message.
   bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }

@@ -1,11 +1,11 @@
 // The doubts that follow from the handlers and the settings, without any run.
 #include "labs/analysis/review/blind_spots/failovers.h"
-#include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/premises.h"
+#include "labs/analysis/review/proofs/kept_writes.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -137,7 +137,7 @@ TEST(ReadModel, MustNotCopyAnOldValue) {
 bool loses_between_steps(const std::string& handlers) {
   const world::System system =
       small_design("", api(handlers) + "{ name = 'db', kind = 'database' }", {}).system;
-  return !losses_between_steps(system).empty() || !harmful_overwrites(system).empty();
+  return !gaps_in_kept_writes(system).empty();
 }
 
 TEST(Undo, WipesOutOthersUnlessItChecksItsOwnKey) {
@@ -352,22 +352,17 @@ TEST(Failover, ARareWriteNeedsADurableStore) {
   EXPECT_FALSE(is_kept("chord"));
 }
 
-// `api` has the handler `save`, and the queue `q` leads to `worker`.
-std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms",
-                               decltype(&losses_between_steps) find = losses_between_steps) {
+// `api` has the handler `save`, and the log `q` leads to `worker`.
+std::string loss_between_steps(const std::string& save, const std::string& work = "work 1ms") {
   const Design design = small_design(
       "",
       api("on.save = '" + save + "'") +
           "{ name = 'db', kind = 'database' }, { name = 'cache', kind = 'cache' }, "
-          "{ name = 'q', kind = 'queue' }, { name = 'worker', kind = 'service', on.'q.m' = '" +
+          "{ name = 'q', kind = 'broker' }, { name = 'worker', kind = 'service', on.'q.m' = '" +
           work + "' }",
       {});
-  const std::vector<BlindSpot> spots = find(design.system);
+  const std::vector<BlindSpot> spots = gaps_in_kept_writes(design.system);
   return spots.empty() ? "none" : spots.front().clause;
-}
-
-std::string overwrite_in(const std::string& save) {
-  return loss_between_steps(save, "work 1ms", harmful_overwrites);
 }
 
 TEST(StepOrder, AMarkOnAnyKeyMustNotComeBeforeItsWork) {
@@ -379,7 +374,8 @@ TEST(StepOrder, AMarkOnAnyKeyMustNotComeBeforeItsWork) {
     EXPECT_TRUE(program::has(in_worker(mark + "; db.put mail:{key}"), "before its work")) << mark;
   EXPECT_EQ(in_worker("db.put mail:{key}; db.create seen:{key}"), "none");
   EXPECT_EQ(in_worker("db.put row:{key}; db.put mail:{key} when {value}=paid"), "none");
-  EXPECT_EQ(in_worker("db.txn get k0 require 1 add k0 -1; db.put order:{id}"), "none");
+  EXPECT_NE(in_worker("db.txn get k0 require 1 add k0 -1; db.put order:{id}"), "none")
+      << "a crash after the last seat loses its order";
 
   EXPECT_TRUE(
       program::has(loss_between_steps("db.get done:{key}; db.put done:{key} 1 unless {result}=1; "
@@ -390,15 +386,15 @@ TEST(StepOrder, AMarkOnAnyKeyMustNotComeBeforeItsWork) {
 }
 
 TEST(StepOrder, AValueMustBeCopiedBeforeItIsReset) {
-  EXPECT_TRUE(
-      program::has(overwrite_in("db.get c; db.put c 0; db.put old:{id} {result}"), "resets `c`"));
-  EXPECT_EQ(overwrite_in("db.get c; db.put old:{id} {result}; db.put c 0"), "none");
+  EXPECT_TRUE(program::has(loss_between_steps("db.get c; db.put c 0; db.put old:{id} {result}"),
+                           "resets `c`"));
+  EXPECT_EQ(loss_between_steps("db.get c; db.put old:{id} {result}; db.put c 0"), "none");
 }
 
 TEST(StepOrder, AWriteMustNotBeBuiltOnACachedValue) {
-  EXPECT_TRUE(
-      program::has(overwrite_in("db.get {key} via cache; db.put {key} {result}+{value} via cache"),
-                   "has not come from the store"));
+  EXPECT_TRUE(program::has(
+      loss_between_steps("db.get {key} via cache; db.put {key} {result}+{value} via cache"),
+      "has not come from the store"));
 }
 
 world::System with_store(const std::string& handlers, const std::string& store = "'database'") {

@@ -1,9 +1,9 @@
 // Writes that a handler loses, although no store does. Each is tried beside a twin that is sound.
 #include "labs/analysis/review/blind_spots/blind_spots.h"
-#include "labs/analysis/review/blind_spots/overwrites.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
+#include "labs/analysis/review/proofs/kept_writes.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -141,7 +141,7 @@ TEST(RowNumbers, MustComeFromACounterThatOnlyRises) {
   EXPECT_FALSE(repeats("db.add seq; db.put order:{result} {value}"));
   EXPECT_FALSE(repeats("db.add seq:{key}; db.put order:{key}:{result} {value}"));
   EXPECT_TRUE(repeats("db.add seq:{key}; db.put order:{result} {value}"));
-  EXPECT_TRUE(repeats("db.add seq undo db.add seq -1; db.put order:{result} {value}"));
+  EXPECT_TRUE(repeats("db.add seq; db.put order:{result} {value}', on.cancel = 'db.add seq -1"));
   EXPECT_TRUE(repeats("db.add seq; db.put order:{result} {value}', on.every-1h = 'db.put seq 0"));
   EXPECT_TRUE(repeats("db.get seq; db.put order:{result} {value}; db.add seq"));
   EXPECT_TRUE(
@@ -282,6 +282,106 @@ TEST(Draft, CanChangeBeforeASubscriberCopiesIt) {
   EXPECT_TRUE(program::has(doubt("db.get draft:{key}; db.put final:{id} {result}"),
                            "has read it for its message"));
   EXPECT_EQ(doubt("db.put final:{id} {value}"), "none");
+}
+
+TEST(Update, NeedsACheckOrSiblingsAndNotOnlyALock) {
+  const auto doubt = [](const std::string& steps, const std::string& store = "'raft'") {
+    return first_doubt(
+        "on.add = '" + steps + "'",
+        "{ name = 'zk', kind = 'coordination' }, { name = 'db', count = 3, kind = " + store + " }");
+  };
+  const std::string update = "db.get; db.put {key} {result}+{value}";
+  EXPECT_EQ(doubt("db.get; db.txn expect {key} {result} put {key} {result}+{value}"), "none");
+  EXPECT_EQ(doubt(update, "'dynamo'"), "none");
+  for (const std::string& found :
+       {doubt(update), doubt("zk.acquire {key}; " + update),
+        doubt(update, "'dynamo', settings.conflicts = 'newest'"),
+        doubt("db.get merge newest; db.put {key} {result}+{value}", "'dynamo'")})
+    EXPECT_TRUE(program::has(found, "writes back")) << found;
+}
+
+TEST(Subscriber, MustNotDropTheOnlyRecordOfARequest) {
+  const auto doubt = [](const std::string& order, const std::string& steps) {
+    return doubt_about_subscriber(
+        "on.restock = 'db.add k0', on.order = '" + order + "log.publish placed'",
+        "on.'log.placed' = '" + steps + "'");
+  };
+  for (const char* const steps :
+       {"db.txn get k0 get k1 require 1 put sale:{id} 1", "db.get k0; db.put sale:{id} 1 above 0",
+        "db.create sale:{key} 1"}) {
+    EXPECT_TRUE(program::has(doubt("", steps), "without telling the user")) << steps;
+    EXPECT_EQ(doubt("db.put order:{id}; ", steps), "none") << steps;
+  }
+}
+
+TEST(Fallback, MustNotDecideWhetherAWriteHappens) {
+  const auto doubt = [](const std::string& steps) {
+    return first_doubt("on.post = '" + steps + "'",
+                       "{ name = 'graph', kind = 'service', on.ask = 'db.get or none' }, " +
+                           std::string(kOneStore));
+  };
+  EXPECT_EQ(doubt("db.get; db.insert inbox:{item} {id} each"), "none");
+  for (const char* const steps : {"db.get or none; db.insert inbox:{item} {id} each",
+                                  "graph.ask; db.put post:{id} unless {result}=none"})
+    EXPECT_TRUE(program::has(doubt(steps), "if an earlier call fails")) << steps;
+}
+
+TEST(FanOut, HasOneIdForAllItsItems) {
+  const auto doubt = [](const std::string& steps) {
+    return doubt_about_subscriber("on.post = 'db.get followers; log.publish posted {item} each'",
+                                  "on.'log.posted' = '" + steps + "'");
+  };
+  EXPECT_EQ(doubt("db.txn expect seen:{id}:{key} \"\" put seen:{id}:{key} 1 add unread:{key} 1"),
+            "none");
+  EXPECT_NE(doubt("db.txn expect seen:{id} \"\" put seen:{id} 1 add unread:{key} 1"), "none");
+  EXPECT_TRUE(program::has(doubt("db.put note:{id} {key}"), "keeps only the last"));
+}
+
+TEST(OwnRow, MustBeWrittenInOneOrder) {
+  const auto doubt = [](const std::string& of_payment) {
+    return doubt_about_subscriber(
+        "on.order = 'db.put order:{id} new; log.publish placed" + of_payment + "'",
+        "on.'log.placed' = 'db.put order:{id} packed', on.'log.billed' = 'db.put order:{id} paid'");
+  };
+  EXPECT_EQ(doubt(""), "none");
+  EXPECT_TRUE(program::has(doubt("; log.publish billed"), "after a later step"));
+}
+
+TEST(Move, NeedsTheStoreItselfAtBothEnds) {
+  const auto doubt = [](const std::string& steps) {
+    return first_doubt("on.save = 'db.put; view.put', on.archive = '" + steps + "; db.delete'",
+                       "{ name = 'view', kind = 'raft' }, " + std::string(kStoreWithCache));
+  };
+  EXPECT_TRUE(program::has(doubt("db.get; redis.put {key} {result}"), "only in the cache"));
+  EXPECT_TRUE(program::has(doubt("view.get; db.create old:{id} {result}"), "written since"));
+}
+
+TEST(Sweep, MustNotTakeARowThatItsRequestStillNeeds) {
+  const auto doubt = [](const std::string& prefix) {
+    return first_doubt(
+        "on.upload = 'db.put tmp:{id}; db.get tmp:{id}; db.put doc:{id} {result}', on.every-1m = "
+        "'db.scan " +
+        prefix + "; db.delete {item} each'");
+  };
+  EXPECT_EQ(doubt("doc:"), "none");
+  EXPECT_TRUE(program::has(doubt("tmp:"), "has read it"));
+}
+
+TEST(Poller, MustNotDeleteARowThatItsMessageOnlyNames) {
+  EXPECT_TRUE(program::has(
+      doubt_about_subscriber("on.upload = 'db.put due:{id}', on.every-2s = 'db.scan due:; "
+                             "log.publish found {item} each; db.delete {item} each'",
+                             "on.'log.found' = 'db.get {key}; db.create kept:{key} {result}'"),
+      "has read it for its message"));
+}
+
+TEST(Message, DoesNotSayWhoHasSentIt) {
+  EXPECT_TRUE(program::has(doubt_about_subscriber("on.like = 'log.publish liked'",
+                                                  "on.'log.liked' = 'db.insert fans:{key} {user}'"),
+                           "all users for the same one"));
+  EXPECT_EQ(doubt_about_subscriber("on.like = 'log.publish liked {key} {user}'",
+                                   "on.'log.liked' = 'db.insert fans:{key} {value}'"),
+            "none");
 }
 
 TEST(Job, ThatOnlyOneNodeRunsHasNoSpare) {

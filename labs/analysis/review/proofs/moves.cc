@@ -1,0 +1,130 @@
+// A request that passes a value on and then takes it away must be done with it by then. So must all others
+// that were to work on it.
+#include <algorithm>
+
+#include "labs/analysis/review/proofs/kept_writes.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+using core::Function;
+using Timing = DataUse::Timing;
+
+bool has_same_condition(const DataUse& one, const DataUse& other) {
+  const handlers::Action &a = one.action, &b = other.action;
+  return one.tested == other.tested && std::tie(a.when, a.unless, a.above, a.up_to) ==
+                                           std::tie(b.when, b.unless, b.above, b.up_to);
+}
+
+// An outbox commits its message with the step before it, and a broker keeps what it has confirmed.
+bool is_done_before(const Lineage& lineage, const DataUse& work, const DataUse& step) {
+  const std::span<const Hop> hops = own_hops(work, step), others = own_hops(step, work);
+  if (work.action.via == handlers::kOutbox && hops.size() == 1)
+    return !others.empty() && hops[0].step <= others[0].step + 1;
+  if (hops.empty() || !std::ranges::all_of(hops, &Hop::is_awaited)) return true;
+  const auto is_certain = [&](const DataUse* call) {
+    const auto goes_with_it = [&](const DataUse* own) { return has_same_condition(*own, *call); };
+    return !call->action.fallback && (!call->action.is_conditional() ||
+                                      std::ranges::any_of(lineage.way_to(step), goes_with_it));
+  };
+  return work.precedes(step) && std::ranges::all_of(lineage.way_to(work), is_certain);
+}
+
+// A user who moves an amount of their own learns of a failure. Nobody does if others have counted it.
+Gap gap_in_subtraction(const Lineage& lineage, const DataUse& step) {
+  if (!step.value.starts_with('-') ||
+      (step.timing != Timing::timer && !mentions(step.value, "{result}")))
+    return std::nullopt;
+  const auto comes_too_late = [&](const DataUse& credit) {
+    return credit.request == step.request && credit.has_effect() &&
+           credit.value == step.value.substr(1) && !is_done_before(lineage, credit, step);
+  };
+  if (std::ranges::none_of(lineage.uses(), comes_too_late)) return std::nullopt;
+  return spot_at(step,
+                 "takes an amount from " + name_of_key(step) +
+                     " before it has added that elsewhere, so a crash between the two loses it",
+                 "Make both in one transaction.");
+}
+
+// It may be that of a view in another store, or the scan that has found the key.
+bool reads_what_it_takes(const Lineage& lineage, const DataUse& read, const DataUse& step) {
+  if (read.request != step.request || !read.reads() || happens_before(step, read)) return false;
+  if (read.searches())
+    return mentions(step.key, "{item}") && (read.meets(step) || lineage.scan_behind(step) == &read);
+  return read.meets(step) || (read.key == step.key && clears(step) && !read.is_volatile());
+}
+
+// Its rows are written only once, or its transaction checks that.
+bool is_unchanged_since(const Lineage& lineage, const DataUse& read, const DataUse& step) {
+  const DataUse* const check = lineage.check_of(step);
+  if (lineage.expects_result_of(step, read) ||
+      (check != nullptr && !mentions(*check->expected, "{")) ||
+      (is_atomic_with(read, step) && is_isolated(step)))
+    return true;
+  const Steps victims = lineage.victims_of(step);
+  return std::ranges::all_of(victims, [&](const DataUse* write) {
+    if (!read.searches() && !read.meets(step)) return false;
+    if (write->request == step.request)
+      return lineage.is_private(*write) || (write == &step && clears(step));
+    return lineage.is_private(*write) &&
+           std::ranges::count(victims, write->request, &DataUse::request) == 1;
+  });
+}
+
+Gap rows_of_another_scan(const DataUse& step) {
+  return spot_at(step, "deletes rows that have come since the scan that processes them",
+                 "Delete only the rows of that scan.");
+}
+
+// Until its copy is confirmed, that value is only in the memory of one node.
+Gap gap_in_own_work(const Lineage& lineage, const DataUse& read, const DataUse& step) {
+  Steps work = lineage.work_on(read);
+  std::erase(work, &step);
+  if (work.empty()) return std::nullopt;
+  const auto is_done = [&](const DataUse* copy) { return is_done_before(lineage, *copy, step); };
+  if (!std::ranges::all_of(work, is_done))
+    return spot_at(
+        step,
+        describe_overwrite(step) +
+            " before it has stored the copy, so a crash between the two loses it",
+        "Do that last, in a step of its own, and give no step before it a condition or an `or`.");
+  if (read.searches() && lineage.scan_behind(step) != &read) return rows_of_another_scan(step);
+  if (is_unchanged_since(lineage, read, step)) return std::nullopt;
+  return spot_at(
+      step, describe_overwrite(step) + " with whatever was written since it made the copy",
+      "Give each write a key of its own, or clear it in a transaction that expects that value.");
+}
+
+// A message can wait for any time, and one timer knows nothing of another. But a user may take back what has not
+// been processed yet, and one who reads a shared key gets whatever is there.
+Gap gap_in_others_work(const Lineage& lineage, const DataUse& read, const DataUse& step) {
+  const bool is_own = read.request == step.request;
+  const bool is_asked_for = step.timing != Timing::timer && !(is_own && lineage.is_private(step));
+  if (!read.reads() || !read.meets(step) || !clears(step) || is_undo(step) || is_asked_for ||
+      (read.timing == Timing::awaited && (is_own || !read.has_private_key())) ||
+      happens_before(read, step) || is_atomic_with(read, step) || lineage.work_on(read).empty() ||
+      lineage.victims_of(step).empty() || lineage.check_of(step) != nullptr ||
+      (happens_before(step, read) && step.function == Function::put))
+    return std::nullopt;
+  if (read.searches() && step.timing == Timing::timer) return rows_of_another_scan(step);
+  return spot_at(step,
+                 "can change " + name_of_key(read) + " before " +
+                     wording::group(read.service->name) + " has read it for its message or request",
+                 "Give each value a key of its own, and let only that handler delete it.");
+}
+
+}  // namespace
+
+Gap gap_in_move(const Lineage& lineage, const DataUse& step) {
+  if (step.function == Function::add) return gap_in_subtraction(lineage, step);
+  if (!overwrites(step) || is_undo(step) || lineage.rewrites(step)) return std::nullopt;
+  for (const DataUse& read : lineage.uses()) {
+    if (reads_what_it_takes(lineage, read, step))
+      if (Gap gap = gap_in_own_work(lineage, read, step)) return gap;
+    if (Gap gap = gap_in_others_work(lineage, read, step)) return gap;
+  }
+  return std::nullopt;
+}
+
+}  // namespace review
