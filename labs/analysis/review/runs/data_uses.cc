@@ -13,15 +13,24 @@ namespace {
 using core::Function;
 using handlers::Placeholder;
 
+constexpr char kSender[] = "\1";  // Users and tenants are numbered from 1, and 0 is nobody.
+
 // With `#` for any number, and `*` for any rest.
 std::string key_outline(const std::string& pattern) {
   handlers::Bindings outlines;
   outlines.fill("#");
   for (const Placeholder any : {Placeholder::value, Placeholder::result, Placeholder::item})
     outlines[static_cast<std::size_t>(any)] = "*";
+  for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
+    outlines[static_cast<std::size_t>(sender)] = kSender;
   outlines[static_cast<std::size_t>(Placeholder::key)] = "k#";
   outlines[static_cast<std::size_t>(Placeholder::id)] = "#.#";
   return handlers::substitute(strings::replace_all(pattern, kNewNumber, "#"), outlines);
+}
+
+// Both are parts of outlines, with only digits and the signs for numbers.
+bool can_stand_for(std::string_view sign, std::string_view number) {
+  return !number.empty() && (sign.starts_with('#') || (sign.starts_with(kSender) && number != "0"));
 }
 
 struct KeyOperation {
@@ -166,8 +175,8 @@ class DataTracer {
       if (locks.empty()) bindings[static_cast<std::size_t>(Placeholder::token)] = "0";
       if (timing != Timing::timer || service != origin || is_sent_as_message())
         bindings[static_cast<std::size_t>(Placeholder::tick)] = "0";
-      // A message does not say who has caused it.
-      if (timing == Timing::message)
+      // A message does not say who has caused it, and a timer has no user.
+      if (timing != Timing::awaited)
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
           bindings[static_cast<std::size_t>(sender)] = "0";
       return handlers::substitute(text, bindings);
@@ -389,13 +398,15 @@ class DataTracer {
 bool can_be_same_key(const std::string& pattern, const std::string& other) {
   const std::string a = key_outline(pattern), b = key_outline(other);
   const auto end_of_number = [](const std::string& text, std::size_t from) {
-    return std::min(text.find_first_not_of("#0123456789", from), text.size());
+    return std::min(text.find_first_not_of(std::string(kSender) + "#0123456789", from),
+                    text.size());
   };
   for (std::size_t i = 0, j = 0; a[i] != '*' && b[j] != '*';) {
     if (i == a.size() || j == b.size()) return i == a.size() && j == b.size();
-    const bool are_numbers = end_of_number(a, i) > i && end_of_number(b, j) > j;
-    if (are_numbers && (a[i] == '#' || b[j] == '#'))
-      std::tie(i, j) = std::pair(end_of_number(a, i), end_of_number(b, j));
+    const std::string one = a.substr(i, end_of_number(a, i) - i),
+                      another = b.substr(j, end_of_number(b, j) - j);
+    if (can_stand_for(one, another) || can_stand_for(another, one))
+      std::tie(i, j) = std::pair(i + one.size(), j + another.size());
     else if (a[i++] != b[j++]) return false;
   }
   return true;
@@ -455,7 +466,7 @@ bool DataUse::leaves_out(const DataUse& write) const {
   if (function != Function::scan || is_in_transaction() || range.size() < 2 ||
       mentions(range[0] + range[1], "{"))
     return false;
-  const std::string outline = key_outline(write.key);
+  const std::string outline = strings::replace_all(key_outline(write.key), kSender, "#");
   const double keys = mentions(write.key, "{key}")
                           ? number_of(*write.origin, controls_of(*write.origin).key_count)
                           : 1e9;

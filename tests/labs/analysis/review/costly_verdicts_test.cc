@@ -9,6 +9,10 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"poller-scans-a-range", "", "waits up to 60.0 s for `cron`"},
+    {"answer-crosses-three-borders", "budget", "for traffic"},
+    {"export-of-nested-scans", "budget", "for storage"},
+    {"subscriber-has-no-user", "", "which no step writes"},
     {"large-cache-warms-slowly", "", ""},
     {"timer-needs-the-last-shard", "", "a whole shard of it"},
     {"timer-holds-one-lock", "", "a lock that `cron` holds"},

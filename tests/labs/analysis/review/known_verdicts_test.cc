@@ -420,6 +420,15 @@ const KnownDesign kKnownDesigns[] = {
     {"backfill-overwrites-new-store", "", "whatever a user has saved"},
     {"worker-reads-a-lagging-mirror", "", "before it has arrived"},
     {"job-needs-a-late-node", "", "all of `warehouse`"},
+    {"tags-share-their-values", "", "writes back `tag:{value}`"},
+    {"timer-has-no-tenant", "load", "before anything resets"},
+    {"quota-of-a-few-owners", "load", "before anything resets"},
+    {"counter-serves-as-a-lock", "", "leaves `busy` behind"},
+    {"report-passes-its-own-deadline", "load latency", "raise `bi.deadline`"},
+    {"keys-take-room-too", "budget", "for storage"},
+    {"link-stalls-all-requests", "", "too rare for these runs"},
+    {"link-stall-delays-mail", "", "too rare for these runs"},
+    {"rare-reports-pass-the-deadline", "", "takes so long that it fails"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
