@@ -16,21 +16,13 @@ using Timing = DataUse::Timing;
 
 bool may_be_skipped(const Hop& hop) { return hop.is_of_handler && hop.is_optional; }
 
-// Of its rows: the prefix of a scan, or what both ends of its range share.
-std::string prefix_of(const DataUse& scan) {
-  std::string prefix = scan.key;
-  if (!scan.is_in_transaction() && scan.action.arguments.size() > 1)
-    prefix.erase(std::ranges::mismatch(prefix, scan.action.arguments[1]).in1, prefix.end());
-  return prefix;
-}
-
 }  // namespace
 
 Lineage::Lineage(const world::System& system)
     : system_(system), uses_(trace_possible_data(system)) {
   for (DataUse& use : uses_)
     if (const DataUse* const scan = scan_behind(use))
-      use.key = strings::replace_all(use.key, "{item}", prefix_of(*scan) + "{item}");
+      use.key = strings::replace_all(use.key, "{item}", scan->key + "{item}");
 }
 
 Steps Lineage::writes_to(const DataUse& use) const {

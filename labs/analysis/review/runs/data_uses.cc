@@ -85,9 +85,11 @@ std::vector<KeyOperation> operations_of(const handlers::Action& action, const wo
   if (operation.function == Function::add && !words.empty()) operation.value = "1";
   if (words.size() > 1) operation.value = words[1];
   if (operation.function == Function::find) operation.key.clear();
-  // A range is taken for the keys with the prefix of its first one, up to any placeholder.
-  if (operation.function == Function::scan && words.size() > 1)
-    operation.key = words[0].substr(0, words[0].find_first_of("{0123456789"));
+  // A range is taken for the keys with the prefix that both its ends share, up to any placeholder or number.
+  if (operation.function == Function::scan && words.size() > 1) {
+    operation.key.erase(std::ranges::mismatch(operation.key, words[1]).in1, operation.key.end());
+    operation.key = operation.key.substr(0, operation.key.find_first_of("{0123456789"));
+  }
   return {operation};
 }
 
