@@ -41,6 +41,7 @@ struct LoadSettings {
 // How a trial makes a load generator send what it needs. What a kind cannot do stays empty.
 struct WorkloadControls {
   std::string_view read_share{}, key_count{}, user_count{}, value_size{};  // Names of settings.
+  std::string_view value_count{};  // How many different values its puts have; 0: each has its own.
   // The higher these are, the more it favors some keys.
   std::array<std::string_view, 2> key_skew{};
   std::array<std::string_view, 2>

@@ -24,6 +24,7 @@ inline constexpr core::Descriptor kUsers{
          .key_count = "keys.count",
          .user_count = "users",
          .value_size = "value_bytes",
+         .value_count = "values",
          .key_skew = {"keys.skew", "keys.hot_share"},
          .named_keys = {"keys.hot", "keys.trace"},
          .regional_keys = "regional_keys",

@@ -124,7 +124,8 @@ const DataUse* doubtful_counter(const Lineage& lineage, const DataUse& step) {
 
 Gap gap_in_numbers(const Lineage& lineage, const DataUse& step) {
   if (step.function != Function::put || lineage.check_of(step) != nullptr ||
-      mentions_any(step.key, {"{id}", "{value}"}))
+      (mentions(step.key, "{id}") ||
+       (mentions(step.key, "{value}") && value_count_of(*step.origin) == 0)))
     return std::nullopt;
   if (mentions(step.key, "{token}"))
     return spot_at(step, "overwrites the row of another request if two locks give the same token",

@@ -414,16 +414,25 @@ bool can_be_same_key(const std::string& pattern, const std::string& other) {
   return true;
 }
 
+double value_count_of(const world::Group& origin) {
+  const bool puts =
+      is_users(origin) && std::ranges::any_of(origin.connections, [](const core::Connection& to) {
+        return to.offer.has_keys();
+      });
+  return puts ? number_of(origin, controls_of(origin).value_count) : 0;
+}
+
 bool DataUse::has_new_keys() const {
   return function == Function::send ||
+         (mentions(key, "{value}") && (origin == nullptr || value_count_of(*origin) == 0)) ||
          std::ranges::any_of(
-             std::array<std::string_view, 6>{"{id}", "{value}", "{tick}", "{second}", "{token}",
-                                             kNewNumber},
+             std::array<std::string_view, 5>{"{id}", "{tick}", "{second}", "{token}", kNewNumber},
              [&](std::string_view placeholder) { return mentions(key, placeholder); });
 }
 
 bool DataUse::has_private_key() const {
   return DataUse{
+      .origin = origin,
       .function = function,
       .key = strings::replace_all(strings::replace_all(key, "{second}", ""), "{tick}", "")}
       .has_new_keys();

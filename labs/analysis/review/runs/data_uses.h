@@ -146,6 +146,7 @@ std::vector<NestedLocks> nested_locks(const world::System& system);
 // Whether a fault is unlikely to strike while that store or broker takes a write from this service.
 bool is_seldom_under_way(const DataUses& uses, const DataUse& write);
 
+double value_count_of(const world::Group& origin);  // 0: each request has a value of its own.
 bool can_be_same_key(const std::string& pattern, const std::string& other);
 inline bool mentions(std::string_view text, std::string_view placeholder) {
   return text.find(placeholder) != text.npos;

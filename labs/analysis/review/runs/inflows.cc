@@ -315,8 +315,10 @@ double key_count_of(const world::Group& users) {
 
 double variants_of(const std::string& pattern, const world::Group& origin) {
   for (const std::string_view endless :
-       std::array<std::string_view, 4>{"{id}", "{value}", "{token}", kNewNumber})
+       std::array<std::string_view, 3>{"{id}", "{token}", kNewNumber})
     if (mentions(pattern, endless)) return kCountless;
+  const double values = mentions(pattern, "{value}") ? value_count_of(origin) : 1;
+  if (values == 0) return kCountless;
   double variants = mentions(pattern, "{user}")
                         ? std::max(1.0, number_of(origin, controls_of(origin).user_count))
                         : 1;
@@ -325,7 +327,7 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
     variants *= static_cast<double>(origin.count);
   for (const char* const like_key : {"{key}", "{item}", "{result}"})
     if (mentions(pattern, like_key)) variants *= std::max(1.0, keys);
-  return variants;
+  return variants * values;
 }
 
 double count_keys(const std::set<const world::Group*>& groups) {
