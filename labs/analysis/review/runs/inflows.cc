@@ -82,23 +82,34 @@ double new_names_for(const DataUses& uses, const DataUse& write) {
   return rate;
 }
 
-// What is looked up may be one of a few constants, such as the name of a plan.
+// Each item of a fan-out can have a scan of its own.
+double variants_of_key(const DataUse& write) {
+  const auto fan_outs = static_cast<double>(std::ranges::count_if(
+      write.path, [](const Hop& hop) { return hop.is_manifold && !hop.is_undo; }));
+  const bool has_rows = write.timing == DataUse::Timing::timer && mentions(write.key, "{item}");
+  return variants_of(write.key, *write.origin) *
+         std::pow(clients::kMaxScanRows, has_rows ? std::max(0.0, fan_outs - 1) : 0);
+}
+
+// What is looked up may be one of a few values, such as the name of a plan or of an owner.
 double keys_of(const DataUses& uses, const DataUse& write) {
   if (write.has_new_keys()) return kCountless;
-  const double most = variants_of(write.key, *write.origin);
+  const double most = variants_of_key(write);
   if (!write.source || !mentions(write.key, "{result}") || uses[*write.source].searches())
     return most;
-  std::set<std::string> values;
+  std::map<std::string, double> values{{"", 1}};  // By pattern.
   for (const DataUse& other : uses) {
     if (!other.writes() || !other.meets(uses[*write.source])) continue;
     if (other.function == Function::del) continue;
     if ((other.function != Function::put && other.function != Function::create) ||
-        mentions(other.value, "{"))
+        mentions(other.value, "{tick}") || mentions(other.value, "{second}"))
       return most;
-    values.insert(other.value);
+    values[other.value] = std::max(values[other.value], variants_of(other.value, *other.origin));
   }
-  return static_cast<double>(values.size() + 1) *
-         variants_of(strings::replace_all(write.key, "{result}", ""), *write.origin);
+  double count = 0;
+  for (const auto& [pattern, variants] : values) count += variants;
+  return std::min(
+      most, count * variants_of(strings::replace_all(write.key, "{result}", ""), *write.origin));
 }
 
 Inflow inflow_of(const DataUses& uses, const DataUse& write) {
@@ -123,9 +134,9 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   }
   if (inflow.entries > 1) inflow.max_value = kLargestValue;
   else if (write.has_new_keys() && write.function != Function::send)
-    inflow.rate = std::min(inflow.rate, variants_of(write.key, *write.origin) /
-                                            std::max(core::to_ms(write.period) / 1000,
-                                                     mentions(write.key, "{tick}") ? 1e-3 : 1));
+    inflow.rate = std::min(
+        inflow.rate, variants_of_key(write) / std::max(core::to_ms(write.period) / 1000,
+                                                       mentions(write.key, "{tick}") ? 1e-3 : 1));
   // Each write renews the TTL, so only a key that is seldom written expires.
   if (write.store != nullptr && is_cache(*write.store))
     if (const double ttl = core::to_ms(horizon_of({.groups = {*write.store}}).length) / 1000;
