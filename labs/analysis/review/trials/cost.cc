@@ -7,7 +7,6 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
-#include "mechanisms/core/containers/sized_value.h"
 
 namespace review {
 namespace {
@@ -18,8 +17,9 @@ double stored_bytes(const Design& design) {
   double held = 0;
   const world::System system = system_with_data(design);
   for (const world::Group& store : system.groups) {
-    const double rows = static_cast<double>(design.system.find(store.name)->preload) *
-                        static_cast<double>(core::full_size(store.preload_value));
+    const world::Group& drawn = *design.system.find(store.name);
+    const double rows = static_cast<double>(drawn.data_per_node()) *
+                        static_cast<double>(drawn.count) / drawn.copies();
     held += copies_with_backups(system, store) *
             std::max(static_cast<double>(store.data), rows > kGigabyte ? rows : 0);
   }
@@ -68,17 +68,18 @@ Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
   const double runs_in_month = usual.point.load_run.scale * kMonth / seconds(usage.length);
   const double answers = usage.user_bytes * runs_in_month;
   const double aged = std::max(answers, answer_bytes(design, usual) * kMonth);
-  // What answers gain with age takes the same way as those that were measured.
-  const auto with_age = [&](double bytes) {
-    return bytes * runs_in_month +
-           (aged - answers) * std::min(1.0, bytes * runs_in_month / (answers + 1));
+  // What answers gain with age takes the same way as those that were measured, and may cross several borders.
+  const Usage of_answers = grown_traffic(design, usual, Grown::answers),
+              of_others = grown_traffic(design, usual, Grown::others);
+  const auto with_age = [&](double Usage::*traffic) {
+    const double measured = usage.*traffic * runs_in_month;
+    return measured + of_others.*traffic * kMonth +
+           std::max((aged - answers) * std::min(1.0, measured / (answers + 1)),
+                    of_answers.*traffic * kMonth);
   };
-  const Usage grown = grown_traffic(design, usual);
   cost.traffic +=
-      add_bytes("Traffic between zones", with_age(usage.zone_bytes) + grown.zone_bytes * kMonth,
-                prices.zone_traffic_price);
-  cost.traffic += add_bytes("Traffic between regions",
-                            with_age(usage.region_bytes) + grown.region_bytes * kMonth,
+      add_bytes("Traffic between zones", with_age(&Usage::zone_bytes), prices.zone_traffic_price);
+  cost.traffic += add_bytes("Traffic between regions", with_age(&Usage::region_bytes),
                             prices.region_traffic_price);
   cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;

@@ -37,13 +37,14 @@ void add_calls(const NodePlaces& callers, const NodePlaces& callees, bool stays_
 
 }  // namespace
 
-Usage grown_traffic(const Design& design, const LoadResult& usual) {
+Usage grown_traffic(const Design& design, const LoadResult& usual, Grown what) {
   const world::System system = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(system, usual.actions);
   const double key_share = usual.key_skew.same_key_chance;
   const Inflows inflows = inflows_of(uses, key_share);
   const auto size_of = [&](const DataUse& use) {
-    return use.is_answer ? 0 : grown_bytes(uses, inflows, use, key_share);
+    return use.is_answer == (what == Grown::answers) ? grown_bytes(uses, inflows, use, key_share)
+                                                     : 0;
   };
   Usage usage{.length = std::chrono::seconds(1)};
   for (const DataUse& use : uses) {
@@ -51,7 +52,11 @@ Usage grown_traffic(const Design& design, const LoadResult& usual) {
     for (const DataUse& read : uses)
       if (use.returns && read.is_returned_with(uses[*use.returns]))
         bytes += use.rate * size_of(read);
-    if (use.store == nullptr || bytes == 0 || is_users(*use.service)) continue;
+    const bool may_be_cached =
+        use.is_cached || !use.action.via.empty() || use.origin->contract.has_cache;
+    if (use.store == nullptr || bytes == 0 || is_users(*use.service) ||
+        (what == Grown::answers && may_be_cached))
+      continue;
     const NodePlaces callees = places_of_nodes(system, *use.store);
     add_calls(places_of_nodes(system, *use.service), callees, usual.usage.region_bytes == 0, bytes,
               usage);
@@ -60,8 +65,8 @@ Usage grown_traffic(const Design& design, const LoadResult& usual) {
   }
   for (const world::Group& backup : system.groups)
     for (const DataUse& use : uses)
-      if (backup.kind->descriptor.archives_store && use.extends() && use.store != nullptr &&
-          std::ranges::count(backup.to, use.store->name) > 0)
+      if (what == Grown::others && backup.kind->descriptor.archives_store && use.extends() &&
+          use.store != nullptr && std::ranges::count(backup.to, use.store->name) > 0)
         add_calls(places_of_nodes(system, *use.store), places_of_nodes(system, backup),
                   /*stays_near=*/false, use.rate * aged_read(use, inflows, key_share).bytes, usage);
   return usage;

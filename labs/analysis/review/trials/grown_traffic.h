@@ -4,7 +4,10 @@
 
 namespace review {
 
+// Answers to the users count only on the hops that no cache can spare them.
+enum class Grown : std::uint8_t { answers, others };
+
 // For one second of the usual load. It leaves out what goes to the users, which answer_bytes() has.
-Usage grown_traffic(const Design& design, const LoadResult& usual);
+Usage grown_traffic(const Design& design, const LoadResult& usual, Grown what);
 
 }  // namespace review
