@@ -557,8 +557,12 @@ bool reads_written_store(const world::System& system) {
 std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Duration patience) {
   const DataUses uses = trace_data(system);
   for (const DataUse& claim : uses) {
+    const auto depends_on_it = [&](const DataUse& use) {
+      return use.action.is_conditional() && use.tested && uses[*use.tested].meets(claim);
+    };
     const bool excludes_others =
-        claim.function == Function::create || (claim.writes() && claim.is_key_guarded());
+        claim.function == Function::create ||
+        (claim.writes() && (claim.is_key_guarded() || std::ranges::any_of(uses, depends_on_it)));
     if (!excludes_others || claim.has_new_keys() || claim.store == nullptr) continue;
     const auto lasts_too_long = [&](const Period& ttl) {
       return ttl.group == claim.store->name && ttl.length > patience;
@@ -577,7 +581,7 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
       return spot_at(claim,
                      "leaves " + wording::group(claim.key) +
                          " behind if its node dies before it gives that back, and later requests "
-                         "are then declined",
+                         "are then turned away",
                      "Use a lock, which expires.");
   }
   return std::nullopt;

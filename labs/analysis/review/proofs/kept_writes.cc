@@ -28,6 +28,9 @@ bool is_committed_with(const DataUse& write, const DataUse& work) {
 // Whatever a request writes to the key that this read decides by must mean that the work is done, or else be
 // there before the message that leads to the read. Returns a write that is neither, or null.
 const DataUse* early_mark(const Lineage& lineage, const DataUse& read, const DataUse& work) {
+  // A timer that only gives a claim back has no work to lose. abandoned_claim() asks whether it goes on.
+  if (work.timing == Timing::timer && !work.is_sent_as_message() && work.meets(read))
+    return nullptr;
   // The next tick has a mark of its own.
   if ((mentions(read.key, "{tick}") && !read.is_sent_as_message()) ||
       (lineage.is_private(read) && !lineage.can_repeat(read, read) && !read.is_sent_as_message()))
