@@ -121,8 +121,9 @@ bool Lineage::rewrites(const DataUse& write) const {
   };
   const auto is_fed_by_write = [&](const DataUse* copy) {
     const DataUse* const original = source_of(*copy);
-    return copy->request == write.request ? !happens_before(*copy, *read) && !clears(*copy)
-                                          : original != nullptr && original->meets(write);
+    return copy->request == write.request
+               ? read->key == write.key && !happens_before(*copy, *read) && !clears(*copy)
+               : original != nullptr && original->meets(write);
   };
   return std::ranges::any_of(uses_, is_own_key) ||
          std::ranges::any_of(writes_to(*read), is_fed_by_write);

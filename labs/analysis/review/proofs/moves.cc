@@ -51,7 +51,8 @@ Gap gap_in_subtraction(const Lineage& lineage, const DataUse& step) {
 bool reads_what_it_takes(const Lineage& lineage, const DataUse& read, const DataUse& step) {
   if (read.request != step.request || !read.reads() || happens_before(step, read)) return false;
   if (read.searches())
-    return mentions(step.key, "{item}") && (read.meets(step) || lineage.scan_behind(step) == &read);
+    return mentions(step.key, "{item}") &&
+           (read.meets(step) || (clears(step) && lineage.scan_behind(step) == &read));
   return read.meets(step) || (read.key == step.key && clears(step) && !read.is_volatile());
 }
 

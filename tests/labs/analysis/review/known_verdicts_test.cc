@@ -47,7 +47,7 @@ const KnownDesign kKnownDesigns[] = {
     {"seats-in-two-stores", "", "together they may reach 20"},
     {"hourly-message-ends-as-a-dead-letter", "", "may fail in all their attempts"},
     {"sidecar-retries-a-sale", "", "`tickets`"},
-    {"poller-deletes-before-it-sends", "", "a scanned row"},
+    {"poller-deletes-before-it-sends", "", "deletes `due:*` before it has stored"},
     {"mark-before-a-call-through-a-proxy", "", "before its work"},
     {"mark-in-a-dedupe-service", "", "before its work"},
     {"some-exports-are-large", "", "delays too many other"},
