@@ -242,7 +242,14 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       !step.empty() && topic <= Topic::availability)
     return "But " + step +
            " often needs its fallback, even without a fault. Remove the `or` to see why.";
-  if (const std::string time = time_with_unseen_tail(load.system, required); !time.empty())
+  // One stall is enough to break a rule about lag.
+  const bool limits_lag = topic == Topic::rules &&
+                          std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
+                                             &world::Rule::type) > 0;
+  const double negligible =
+      limits_lag ? 0 : (topic == Topic::load ? kMaxFailedShare : tolerated_share(design)) / 2;
+  if (const std::string time = time_with_unseen_tail(load.system, required, negligible);
+      !time.empty())
     return "But the longest draws of " + wording::group(time) +
            " are too rare for these runs, and long enough to matter. Make them more common and "
            "shorter.";

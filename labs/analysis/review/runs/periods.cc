@@ -191,8 +191,13 @@ double requests_to_meet_stalls(const world::System& system, double negligible) {
   return requests;
 }
 
-std::string time_with_unseen_tail(const world::System& system, double rate) {
-  constexpr double kNoticeableMs = 5;  // In each second.
+double draws_per_request(const world::System& system, const core::Distribution& time) {
+  constexpr double kMessages = 20;
+  core::Distribution delay;
+  return core::parse(system.link.distribution, delay) && delay == time ? kMessages : 1;
+}
+
+std::string time_with_unseen_tail(const world::System& system, double rate, double negligible) {
   for (const core::Distribution& time : drawn_times(system)) {
     core::Rng rng(1);
     double mean = 0, mean_square = 0;
@@ -202,7 +207,8 @@ std::string time_with_unseen_tail(const world::System& system, double rate) {
       mean_square += ms * ms / kTimeDraws;
     }
     const double error = std::sqrt(std::max(0.0, mean_square - mean * mean) / kTimeDraws);
-    if ((core::to_ms(time.mean()) - mean - 5 * error) * rate > kNoticeableMs) return time.text();
+    const double unseen_ms = 0.999 * core::to_ms(time.mean()) - mean - 5 * error;
+    if (unseen_ms * rate * draws_per_request(system, time) > 1000 * negligible) return time.text();
   }
   return "";
 }

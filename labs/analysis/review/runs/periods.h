@@ -40,8 +40,10 @@ void change_drawn_times(world::System& system,
 // A time may be drawn from a distribution with a rare stall of seconds. So many requests meet several.
 // It is 0 if the stalls are only the `negligible` share of all the time drawn, as in the tail of a narrow log-normal.
 double requests_to_meet_stalls(const world::System& system, double negligible);
-// A distribution whose mean owes much to draws that are too rare even for that. Empty if there is none.
-std::string time_with_unseen_tail(const world::System& system, double rate);
+// A link draws its delay for each message, and a request has many.
+double draws_per_request(const world::System& system, const core::Distribution& time);
+// A distribution with draws that are too rare even for that, and take more than that share of the time. Empty if there is none.
+std::string time_with_unseen_tail(const world::System& system, double rate, double negligible);
 inline constexpr core::Duration kLongestPatience = std::chrono::minutes(10);
 // The longest of the timeouts and leases that the design has set for its servers, topics and locks,
 // up to ten minutes. A shorter fault never shows what they do when they give up. May be 0.

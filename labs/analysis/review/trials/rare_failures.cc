@@ -339,7 +339,8 @@ Doubt gap_in_slow_draws(Runner& runner, const Design& design) {
   bool has_any = false;
   change_drawn_times(system, [&](const core::Distribution& time) {
     has_any = true;
-    return with_frequent_extreme(time, std::min(kMaxDraws, rate * kWeek));
+    return with_frequent_extreme(
+        time, std::min(kMaxDraws, rate * kWeek * draws_per_request(design.system, time)));
   });
   if (!has_any) return {};
   Experiment experiment(runner, system, design.assumptions.seed);
