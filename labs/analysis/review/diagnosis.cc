@@ -259,7 +259,9 @@ Cause diagnose_backlog(const LoadResult& load) {
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
-  const world::Group& hop = slowest_hop(load, failing_users(load));
+  const world::Group& hop = load.lock.utilization >= kNearlyFull
+                                ? *load.system.find(load.lock.group)
+                                : slowest_hop(load, failing_users(load));
   const std::string timeout = describe_short_timeout(load);
   const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
   Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
@@ -275,7 +277,8 @@ Cause diagnose_errors(const LoadResult& load) {
     sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
                 ". Look for a key that they all change.";
   } else if (!fails || hop.contract.offer.is_lock()) {
-    sentence += " They wait for " + awaited(hop) + ".";
+    sentence += " They wait for " + awaited(hop) + "." +
+                (hop.contract.offer.is_lock() ? describe_wait(load.system, hop, hop) : "");
   } else if (const Busiest& full = load.busiest_in_outage;
              timeout.empty() && full.utilization >= kNearlyFull) {
     sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";

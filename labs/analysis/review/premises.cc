@@ -59,7 +59,9 @@ std::string premise_of_locks(const LoadResult& load) {
   for (const outcome::Connection& calls : load.outcome.connections)
     if (load.system.find(calls.callee)->contract.offer.is_lock() &&
         calls.answer_ms > load.outcome.all.waited_ms / 3)
-      return " Requests also wait " + wording::milliseconds(calls.mean_answer_ms().value_or(0)) +
+      return " Requests also wait " +
+             wording::milliseconds(calls.answer_ms /
+                                   static_cast<double>(load.outcome.all.ended())) +
              " for a lock at " + wording::group(calls.callee) +
              ", which may be nearer to its limit than any node.";
   return "";

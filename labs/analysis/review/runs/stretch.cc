@@ -395,6 +395,25 @@ Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group) {
   return busiest;
 }
 
+// Little's law gives that length, and the formula of Pollaczek and Khinchine for M/D/1 the utilization.
+Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcome) {
+  Busiest busiest;
+  for (const outcome::Connection& calls : outcome.connections) {
+    const auto is_shared = [&](const DataUse& lock) {
+      return lock.store->name == calls.callee && lock.service->name == calls.caller &&
+             lock.timing != DataUse::Timing::timer && !mentions(lock.key, "{");
+    };
+    if (!system.find(calls.callee)->contract.offer.is_lock() ||
+        std::ranges::none_of(trace_locks(system), is_shared))
+      continue;
+    const double waiting = calls.answer_ms / core::to_ms(outcome.until - outcome.from),
+                 utilization = std::sqrt(waiting * waiting + 2 * waiting) - waiting;
+    if (utilization > busiest.utilization)
+      busiest = {.group = calls.callee, .utilization = utilization};
+  }
+  return busiest;
+}
+
 Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome) {
   std::vector<Busiest> groups;
   for (const world::Group& group : system.groups)

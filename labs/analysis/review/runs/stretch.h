@@ -77,6 +77,8 @@ struct Busiest {
   double utilization = 0;
   double group_utilization = 0;  // The mean of its nodes.
 };
+// Of the locks that all requests share. Its utilization is only an estimate, from the length of its queue.
+Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcome);
 Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group);
 Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome);
 // In the second in which most requests have failed.

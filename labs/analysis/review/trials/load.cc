@@ -17,6 +17,7 @@ using namespace std::chrono_literals;
 
 // So many requests take about a second to simulate.
 constexpr double kAffordableRequests = 30'000;
+constexpr double kQueuesUp = 0.7;  // Above this utilization, a queue decides the tail.
 
 Effort curve_effort(const Design& design) {
   return {
@@ -72,19 +73,37 @@ bool is_improving(const LoadResult& before, const LoadResult& now) {
          (has_caches(now.system) && now.tail.ms < 0.9 * before.tail.ms);
 }
 
+double fullest_queue(const LoadResult& load) {
+  return std::min(std::max(load.busiest.utilization, load.lock.utilization), kSaturated);
+}
+
 // A queue forgets its past after about 1 / (1 - utilization)^2 requests (Whitt, Planning Queueing
-// Simulations, 1989). A percentile that still moves after thousands of those lies in a gap between two
-// kinds of requests, and will never settle.
+// Simulations, 1989).
+double count_memories(const LoadResult& load) {
+  return static_cast<double>(load.outcome.all.ended()) * std::pow(1 - fullest_queue(load), 2);
+}
+
+// A stretch that has had no long queue by luck underrates its own error too. This is the relative one of the
+// 99th percentile of M/M/1, as fitted to simulations of it.
+double error_of_queue(const LoadResult& load) {
+  return fullest_queue(load) > kQueuesUp ? 3.7 / std::sqrt(count_memories(load) + 1) : 0;
+}
+
+// A percentile that still moves after thousands of memories lies in a gap between two kinds of requests,
+// and will never settle.
 bool has_precise_tail(const LoadResult& load) {
-  const double idle = std::max(1 - load.busiest.utilization, 1 - kSaturated);
-  const double memories = static_cast<double>(load.outcome.all.ended()) * idle * idle;
-  return memories > 5000 || (memories > 500 && load.tail.relative_error < 0.045);
+  const double memories = count_memories(load);
+  return memories > 5000 ||
+         (memories > 500 && load.tail.relative_error < 0.045 && error_of_queue(load) < 0.07);
 }
 
 bool is_stable(const LoadResult& load, const Effort& effort) {
   using Direction = QueueTrend::Direction;
   if (!load.point.holds || !load.failures.is_certain) return false;
-  if (effort.shows_tail && load.point.is_rough) return false;
+  // A queue that is sometimes twice as long would make requests fail.
+  const bool is_near_deadline =
+      effort.gives_verdict && 2 * load.tail.ms > core::to_ms(longest_deadline(load.system));
+  if ((effort.shows_tail || is_near_deadline) && load.point.is_rough) return false;
   // Failures come in bursts, so a few of them say little about their share.
   if (const outcome::Requests& worst = load.failures.requests;
       effort.gives_verdict && worst.failed < 100 && worst.failed_share() > kMaxFailedShare / 10)
@@ -335,6 +354,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.tail = slowest_tail(experiment, load.outcome, design.requirements);
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
+  load.lock = busiest_lock(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.disks = experiment.disk_shares();
@@ -358,8 +378,12 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   if (!load.point.holds) load.contended_store = experiment.contended_store(from);
   if (load.failures.are_too_many() && load.busiest.utilization < kNearlyFull)
     load.busiest_in_outage = busiest_while_failing(experiment, load.outcome);
-  load.point.is_rough =
-      (load.point.utilization > 0.7 || load.tail.relative_error > 0.08) && !has_precise_tail(load);
+  load.point.is_rough = (fullest_queue(load) > kQueuesUp || load.tail.relative_error > 0.08) &&
+                        !has_precise_tail(load);
+  if (const auto& latency = design.requirements.latency;
+      latency && load.tail.ms <= core::to_ms(latency->limit) &&
+      load.tail.ms * (1 + 2 * error_of_queue(load)) > core::to_ms(latency->limit))
+    load.tail.is_certain = false;
   load.point.load_run = load.point.run;
   if (load.queue.subscription && load.queue.rises())
     load.point.behind = load.queue.subscription->subscriber;
@@ -387,6 +411,9 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
     if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
     if (!now.point.holds || !has_settled) steady.reset();
     else if (!steady) steady = start;
+    if (steady && steady->at < start.at && now.point.is_rough)
+      if (LoadResult all = measure_since(experiment, design, *steady); is_stable(all, effort))
+        return all;
     // A precise tail takes far more requests than anything else, and so does a queue that is still filling.
     const bool may_level_off =
         effort.gives_verdict && now.queue.rises() && !fails && now.busiest.utilization < kSaturated;

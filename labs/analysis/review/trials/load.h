@@ -18,7 +18,7 @@ struct LoadResult {
   Failures failures{};
   Tail tail{};
   QueueTrend queue{};
-  Busiest busiest{};
+  Busiest busiest{}, lock{};
   Busiest busiest_in_outage{};  // If too many requests fail, and no node is full on average.
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};

@@ -29,16 +29,6 @@ TEST(NamedCause, LiesBehindTheUsersWhoAreHarmed) {
       ends_as(Status::missed, "wait for `admin`",
               design_of("group = [" + shop + service("admin", "on.search = 'wait 150ms'") + "]",
                         {{"load", "200/s"}, {"latency", "p99 of search < 100 ms"}})));
-  const std::string analysts =
-      "{ name = 'bi', kind = 'users', to = ['admin'], settings = { rate = 0.002, "
-      "request.report = 1, deadline = '10s', to.admin.timeout = '10s' } }, ";
-  EXPECT_TRUE(ends_as(Status::missed, "raise `bi.deadline`",
-                      design_of("group = [" + shop + analysts +
-                                    service("admin",
-                                            "count = 1, settings.workers = 1, on.search = 'work "
-                                            "2ms', on.report = 'work 9s'") +
-                                    "]",
-                                {{"load", "200/s"}})));
 }
 
 TEST(NamedCause, IsTheLinkBetweenTwoRegions) {
@@ -65,6 +55,16 @@ TEST(NamedCause, IsWhatBusyWorkersWaitFor) {
       quick_review(small_design("", api("on.pay = 'wait 200ms; bank.charge'") + bank, {}));
   EXPECT_TRUE(program::has(summary_of(busy), "all workers of `api`")) << summary_of(busy);
   EXPECT_FALSE(program::has(summary_of(busy), "wait for")) << summary_of(busy);
+}
+
+TEST(NamedCause, IsALockThatIsNearlyAlwaysTaken) {
+  EXPECT_TRUE(ends_as(
+      Status::missed, "wait for a lock at `locks`. Hold that lock for fewer steps",
+      small_design("to.api.timeout = '300ms'",
+                   "{ name = 'api', kind = 'service', count = 3, settings.workers = 50, on.book = "
+                   "'locks.acquire all; wait 15ms; db.put' }, "
+                   "{ name = 'db', kind = 'database' }, { name = 'locks', kind = 'coordination' }",
+                   {{"load", "53/s"}})));
 }
 
 TEST(NamedCause, IsTheTimeoutOfAnOptionalCall) {

@@ -51,7 +51,7 @@ const KnownDesign kKnownDesigns[] = {
     {"mark-before-a-call-through-a-proxy", "", "before its work"},
     {"mark-in-a-dedupe-service", "", "before its work"},
     {"some-exports-are-large", "", "delays too many other"},
-    {"slow-reports-pass-the-deadline", "", "takes so long that it fails"},
+    {"slow-reports-pass-the-deadline", "availability", "does not answer in time"},
     {"tail-of-a-rare-report", "", "near the limit"},
     {"heavy-report-meets-the-nightly-job", "", "fail while `reports.on.every-24h` runs"},
     {"template-expires-during-the-nightly-job", "", "expires while a timer runs"},
