@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/incidents/background_work.h"
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
@@ -96,10 +97,11 @@ std::string lasting_harm(const Design& design, const check::Lags& usual, const L
 
 // Its failures are tried again, so even many of them seldom make a dead letter.
 bool serves_messages(const world::System& system, const world::Group& group) {
-  return std::ranges::any_of(system.groups, [&](const world::Group& subscriber) {
-    return std::ranges::any_of(subscriber.connections, &core::Connection::subscribes) &&
-           (&subscriber == &group || std::ranges::count(subscriber.to, group.name) > 0);
-  });
+  std::set<std::string> behind;
+  for (const world::Group& subscriber : system.groups)
+    if (std::ranges::any_of(subscriber.connections, &core::Connection::subscribes))
+      add_downstream(system, subscriber.name, behind);
+  return behind.contains(group.name);
 }
 
 std::vector<OwnSetting> chances_behind_messages(const world::System& system) {
