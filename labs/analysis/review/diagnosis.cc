@@ -5,6 +5,7 @@
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/slow_request.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -300,9 +301,11 @@ Causes diagnose_data(const Design& design) {
   const world::System system = system_with_data(design);
   Causes causes;
   for (const world::Group& group : system.groups) {
-    if (world::data_error(system, group).empty()) continue;
-    const auto held = static_cast<double>(group.data_per_node());
+    double held = static_cast<double>(group.data_per_node());
+    for (const world::Group& store : system.groups)
+      held += snapshots_of(store, group) * static_cast<double>(store.data);
     const auto disk = static_cast<double>(system.machine_of(group).disk);
+    if (disk == 0 || held < disk) continue;
     causes.push_back(
         {.weakness = {Type::too_much_data, group.name,
                       "The data does not fit. Each node of " + wording::group(group.name) +

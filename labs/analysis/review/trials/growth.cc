@@ -15,12 +15,6 @@
 namespace review {
 namespace {
 
-double snapshots_of(const world::Group& store, const world::Group& backup) {
-  return std::ranges::count(backup.to, store.name) > 0
-             ? number_of(backup, backup.kind->descriptor.data.snapshots)
-             : 0;
-}
-
 // A backup also keeps all that has come since its oldest full snapshot. Its log has every change, and each
 // incremental snapshot has the keys that have changed.
 double logged_bytes(const world::Group& backup, const Inflows& inflows, double length) {
@@ -423,6 +417,12 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
 double answer_bytes(const Design& design, const LoadResult& usual) {
   return aged_answer_bytes(
       trace_data(system_under_load(design, design.requirements.load), usual.actions), usual);
+}
+
+double snapshots_of(const world::Group& store, const world::Group& backup) {
+  return std::ranges::count(backup.to, store.name) > 0
+             ? number_of(backup, backup.kind->descriptor.data.snapshots)
+             : 0;
 }
 
 double copies_with_backups(const world::System& system, const world::Group& store) {

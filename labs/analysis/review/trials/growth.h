@@ -23,6 +23,8 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual);
 double answer_bytes(const Design& design, const LoadResult& usual);
 
 double copies_with_backups(const world::System& system, const world::Group& store);
+// How many full ones that group keeps of the store. 0 if it is not its backup.
+double snapshots_of(const world::Group& store, const world::Group& backup);
 // What the stores gain in that many seconds, with all copies.
 double bytes_added(const world::System& system, const Inflows& inflows, double length);
 

@@ -429,6 +429,7 @@ const KnownDesign kKnownDesigns[] = {
     {"link-stalls-all-requests", "", "too rare for these runs"},
     {"link-stall-delays-mail", "", "too rare for these runs"},
     {"rare-reports-pass-the-deadline", "", "takes so long that it fails"},
+    {"backup-does-not-fit", "load", "Each node of `vault` would hold"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
