@@ -117,7 +117,7 @@ const KnownDesign kKnownDesigns[] = {
     {"late-slow-step", "", "never reach"},
     {"delete-of-other-keys", "load", "each disk"},
     {"timer-misses-the-quota", "load", "used up"},
-    {"backup-not-billed", "budget", "for storage"},
+    {"backup-not-billed", "load budget", "for storage"},
     {"bounded-set-fan-out", "", "fans out"},
     {"archive-from-change-feed", "load", "disk of `archive`"},
     {"cleanup-misses-the-copy", "load", "each disk"},
