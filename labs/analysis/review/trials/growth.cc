@@ -280,7 +280,9 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
       if (const DataUse& list = uses[*use.source];
           aged_read(list, inflows, usual.key_skew.hottest_share).entries >
           room_to_grow(design, usual) * width + 2)
-        return "But a step fans out over " + wording::group(list.key) +
+        return "But a step fans out over " +
+               (list.key.empty() ? "a search of " + wording::group(list.action.group)
+                                 : wording::group(list.key)) +
                ", which grows longer in a week than it was in these runs. Clear it more often, or "
                "give it initial data instead.";
     const double bytes = use.searches()
