@@ -5,6 +5,7 @@
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
+#include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
@@ -226,7 +227,8 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
                                                              : Outage::any;
   std::optional<BlindSpot> loss = loss_of_any_write(design.system, outage);
   if (!loss) loss = loss_of_write_quorum(design.system, *design.requirements.survival);
-  return loss ? loss->clause + ". " + loss->advice : "";
+  return loss ? loss->clause + ". " + loss->advice
+              : doubt_about_brokers(design, examination.usual());
 }
 
 }  // namespace

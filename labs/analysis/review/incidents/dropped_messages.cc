@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
+#include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
@@ -71,16 +72,23 @@ double rate_for_outages(const Requirements& required) {
   return std::max(required.load, std::min(required.peak, kCostlyPeak));
 }
 
-// A log that ignores the age of its messages keeps the last one of each key. That is enough to copy a
-// value, but not to count.
+// A log that ignores the age of its messages keeps the last one of each key. That is enough only if each
+// message replaces all that an earlier one with its key has done.
 bool loses_effects_to_compaction(const Design& design, const world::Group& broker) {
-  const auto repeats_keys = [&](const DataUse& use) {
-    return use.function == core::Function::send && use.store == &broker &&
-           !mentions(use.key, "{id}");
-  };
-  return has_any_setting(broker, broker.kind->descriptor.data.ignores_age) &&
-         std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values) &&
-         std::ranges::any_of(trace_data(design.system), repeats_keys);
+  if (!has_any_setting(broker, broker.kind->descriptor.data.ignores_age)) return false;
+  const Lineage lineage(design.system);
+  return std::ranges::any_of(lineage.uses(), [&](const DataUse& message) {
+    if (message.function != core::Function::send || message.store != &broker ||
+        (mentions(message.key, "{id}") && lineage.tells_items_apart(message)))
+      return false;
+    const Steps effects = lineage.all([&](const DataUse& effect) {
+      return effect.has_effect() && &effect != &message && own_hops(message, effect).empty();
+    });
+    return effects.empty() || !std::ranges::all_of(effects, [&](const DataUse* effect) {
+             return overwrites(*effect) && !effect->is_conditional && !lineage.rewrites(*effect) &&
+                    !mentions(effect->key, kNewNumber) && follows_from(effect->key, message.key);
+           });
+  });
 }
 
 // Empty if the broker has room for the messages of that outage, even if all go to one partition.
@@ -208,6 +216,26 @@ std::optional<DroppedMessages> doubt_about_room(Experiment& warm, const Design& 
 }
 
 }  // namespace
+
+std::string doubt_about_brokers(const Design& design, const LoadResult& usual) {
+  // A subscriber that has resumed still has to catch up.
+  const core::Duration stall =
+      std::max<core::Duration>(1min, 3 * design.requirements.survival->within);
+  for (const world::Group& broker : design.system.groups) {
+    const auto subscribes = [&](const world::Group& group) {
+      return std::ranges::any_of(group.connections, [&](const core::Connection& to) {
+        return to.subscribes && to.group == broker.name;
+      });
+    };
+    if (!broker.contract.offer.is_topic() || std::ranges::none_of(design.system.groups, subscribes))
+      continue;
+    if (const std::string excess = excess_of_messages(design, usual.actions, broker, stall);
+        !excess.empty())
+      return "by the time that a subscriber has caught up after a fault, " +
+             wording::group(broker.name) + " " + excess;
+  }
+  return "";
+}
 
 std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Design& design,
                                                      Topic topic) {

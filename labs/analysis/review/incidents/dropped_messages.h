@@ -13,5 +13,7 @@ struct DroppedMessages {
 // For the subscribers on whose writes the rules, or else the consistency, rely.
 std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Design& design,
                                                      Topic topic);
+// For survival, where any message counts, but a subscriber is soon back. Empty if there is none.
+std::string doubt_about_brokers(const Design& design, const LoadResult& usual);
 
 }  // namespace review

@@ -221,6 +221,12 @@ bool mentions_any(std::string_view text, std::initializer_list<std::string_view>
                              [&](std::string_view name) { return mentions(text, name); });
 }
 
+bool follows_from(const std::string& text, const std::string& other) {
+  return std::ranges::all_of(handlers::kPlaceholders, [&](std::string_view name) {
+    return !mentions(text, name) || mentions(other, name);
+  });
+}
+
 std::string name_of_key(const DataUse& use) {
   if (use.function == Function::send) return "its message";
   return wording::group(strings::replace_all(use.key, "{item}", "*"));

@@ -73,6 +73,8 @@ bool happens_before(const DataUse& use, const DataUse& later);
 // The hops that lead to this use once its way has parted from that of the other.
 std::span<const Hop> own_hops(const DataUse& use, const DataUse& other);
 bool mentions_any(std::string_view text, std::initializer_list<std::string_view> placeholders);
+// Each placeholder of `text` is in `other` too.
+bool follows_from(const std::string& text, const std::string& other);
 std::string name_of_key(const DataUse& use);          // For a sentence.
 std::string describe_overwrite(const DataUse& step);  // "deletes `cart:{key}`"
 

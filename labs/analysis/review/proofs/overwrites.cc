@@ -21,13 +21,6 @@ using Timing = DataUse::Timing;
 
 constexpr char kUseCheck[] = "Use `create`, or a transaction that expects the old value.";
 
-// Each placeholder of `text` is in `other` too.
-bool follows_from(const std::string& text, const std::string& other) {
-  return std::ranges::all_of(handlers::kPlaceholders, [&](std::string_view name) {
-    return !mentions(text, name) || mentions(other, name);
-  });
-}
-
 // --- Steps that build on the old value.
 
 // Its store lets two nodes or transactions change a key at once, and then keeps the change of only one.

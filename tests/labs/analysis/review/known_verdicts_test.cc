@@ -430,6 +430,8 @@ const KnownDesign kKnownDesigns[] = {
     {"link-stall-delays-mail", "", "too rare for these runs"},
     {"rare-reports-pass-the-deadline", "", "takes so long that it fails"},
     {"backup-does-not-fit", "load", "Each node of `vault` would hold"},
+    {"orders-in-a-compacted-log", "", "may have compacted its log"},
+    {"retention-is-shorter-than-a-rebalance", "", "keeps them only for 4"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
