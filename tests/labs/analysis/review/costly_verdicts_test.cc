@@ -9,6 +9,14 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"staging-is-swept", "", "has read it for its message"},
+    {"heavy-report-meets-the-nightly-job", "", "fail while `reports.on.every-24h` runs"},
+    {"list-falls-back", "", "makes up an answer"},
+    {"insufficient-funds", "", ""},
+    {"rare-page-times-out-on-a-miss", "availability", "`quote`"},
+    {"checkpoints-grow", "", "has grown with the data"},
+    {"worker-reads-a-lagging-mirror", "", "before it has arrived"},
+    {"subscribers-filter-their-sales", "", "together they may reach 20"},
     {"poller-scans-a-range", "", "waits up to 60.0 s for `cron`"},
     {"answer-crosses-three-borders", "budget", "for traffic"},
     {"export-of-nested-scans", "budget", "for storage"},
