@@ -582,6 +582,13 @@ void find_knee(Runner& runner, const Design& design, LoadTest& test) {
     const bool is_broken = good == nullptr && test.saturates.empty() && round > 1;
     if (round == 7 || is_broken || !add(next_rates(good, bad), 0.02)) break;
   }
+  // A rate that has only just held in a short run may well fail in a review of its own.
+  const auto last = std::ranges::find(curve, test.knee, &LoadPoint::rate);
+  if (last != curve.end() && last != curve.begin() && last->is_rough && last->utilization > 0.96 &&
+      last->rate > design.requirements.peak && last[-1].rate > 0.85 * last->rate) {
+    test.knee = last[-1].rate;
+    curve.erase(last);
+  }
   if (test.knee > 0) add({0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12);
 }
 
