@@ -212,6 +212,11 @@ std::string describe_distance(const SlowRequest& slow) {
 // A request has spent most of its time in a queue, although the node has room on average.
 Cause diagnose_brief_queues(const LoadResult& load, const SlowRequest& slow) {
   const std::string group = slow.slowest_group();
+  if (slow.disk_share > 0.1 && !group.empty() && holds_data(*load.system.find(group)))
+    return {.weakness = {Type::bottleneck, group,
+                         "Requests queue for the disk of " + wording::group(group) +
+                             ". One slow request takes " + slow.breakdown + ".",
+                         load.point.run}};
   return {.weakness =
               {Type::bottleneck, group,
                "Requests queue at " + wording::group(group) +
@@ -424,7 +429,9 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   // The busiest group may hold nobody up. Between regions, a queue must be long to matter.
   if (load.busiest.resource != core::Resource::inbox &&
       point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
-      (!slow || (slow->shares[point.busiest] > 0.1 && slow->queued_share > 0.15)))
+      (!slow ||
+       (slow->shares[point.busiest] > std::max(0.1, slow->shares[slow->slowest_group()] / 2) &&
+        slow->queued_share > 0.15)))
     return {.weakness = {Type::bottleneck, point.busiest,
                          "Requests queue at " + wording::group(point.busiest) + ", which is " +
                              wording::percent(point.utilization) + " busy." + example,

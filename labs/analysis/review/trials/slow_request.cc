@@ -59,6 +59,7 @@ std::optional<SlowRequest> trace_next_requests(Experiment experiment, const Load
     return seconds(trace.division[static_cast<std::size_t>(cause)]) / seconds(closest->took);
   };
   slow.queued_share = share_of(requests::Cause::queue);
+  slow.disk_share = share_of(requests::Cause::disk);
   slow.locked_share = share_of(requests::Cause::lock);
   return slow;
 }

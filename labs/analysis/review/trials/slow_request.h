@@ -8,7 +8,7 @@ struct SlowRequest {
   std::string breakdown;  // "1.52 s: 61 % in the queue of S2, 18 % on the CPU of S2"
   core::Duration took{};
   std::map<std::string, double> shares{};  // Of its time, by the group that held it up.
-  double queued_share = 0, locked_share = 0, network_share = 0;
+  double queued_share = 0, locked_share = 0, disk_share = 0, network_share = 0;
   // The ends of the connection on which it was under way for longest.
   record::NodeInfo caller{}, callee{};
 

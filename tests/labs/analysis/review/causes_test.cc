@@ -57,6 +57,17 @@ TEST(NamedCause, IsWhatBusyWorkersWaitFor) {
   EXPECT_FALSE(program::has(summary_of(busy), "wait for")) << summary_of(busy);
 }
 
+TEST(NamedCause, IsASlowDiskEvenBehindABusyCaller) {
+  for (const char* const load : {"100/s", "230/s"})
+    EXPECT_TRUE(ends_as(Status::missed, "queue for the disk of `db`",
+                        small_design("keys.count = 1000",
+                                     "{ name = 'api', kind = 'service', count = 1, "
+                                     "settings.workers = 1, on.save = 'work 3ms; db.put' }, "
+                                     "{ name = 'db', kind = 'database', machine.sync = '25ms' }",
+                                     {{"load", load}, {"latency", "p99 < 20 ms"}})))
+        << load;
+}
+
 TEST(NamedCause, IsALockThatIsNearlyAlwaysTaken) {
   EXPECT_TRUE(ends_as(
       Status::missed, "wait for a lock at `locks`. Hold that lock for fewer steps",
