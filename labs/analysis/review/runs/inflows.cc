@@ -187,6 +187,27 @@ double rows_ahead_of(const Inflow& inflow, const Inflows& all, const DataUse& sw
   return rows;
 }
 
+// The items of a search are keys, and those of a get are the words of its value. A key that is made of them may
+// never be that of this write.
+bool misses_by_its_items(const DataUses& uses, const DataUse& clearing, const DataUse& write) {
+  const DataUse* list = nullptr;
+  for (const DataUse& step : uses)
+    if (step.action.each && step.tested && clearing.shared_hops(step) == step.path.size())
+      list = &uses[*step.tested];
+  if (list == nullptr || !mentions(clearing.key, "{item}")) return false;
+  bool has_items = false;
+  for (const DataUse& entry : uses) {
+    if (!entry.writes() || entry.function == Function::del || entry.request == clearing.request ||
+        !entry.meets(*list))
+      continue;
+    has_items = true;
+    for (const std::string& item : core::split_words(list->searches() ? entry.key : entry.value))
+      if (can_be_same_key(strings::replace_all(clearing.key, "{item}", item), write.key))
+        return false;
+  }
+  return has_items;
+}
+
 // By a delete, by a put over a value that grows, or by counting a quota down.
 void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& other,
                        Inflow& inflow) {
@@ -222,8 +243,8 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
   if (!clears || comes_too_early || (sweep != nullptr && sweep->leaves_out(write)) ||
-      spares_some_keys(other, write) || prefers_other_keys(other, write) ||
-      reaches_fewer_shards(other, write))
+      misses_by_its_items(uses, other, write) || spares_some_keys(other, write) ||
+      prefers_other_keys(other, write) || reaches_fewer_shards(other, write))
     return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
