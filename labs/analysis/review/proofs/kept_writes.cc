@@ -62,6 +62,13 @@ Gap gap_in_decision(const Lineage& lineage, const DataUse& read, const DataUse& 
                    "writes " + name_of_key(*mark) +
                        " before its work, so a crash between the two loses that work",
                    "Make both in one transaction, or write the mark last.");
+  if (read.has_private_key() && !lineage.tells_items_apart(read) &&
+      std::ranges::any_of(lineage.writes_to(read),
+                          [&](const DataUse* mark) { return !happens_before(*mark, read); }))
+    return spot_at(read,
+                   "has one mark " + name_of_key(read) +
+                       " for all items of a fan-out, so the first turns the others away",
+                   "Put the item in its key.");
   // The cause is clearer where the mark turns its work away, or where the write replaces what it has tested.
   const auto follows = [&](const DataUse& later) {
     return is_lasting_effect(later) && later.writes() && work.precedes(later);
@@ -85,6 +92,13 @@ Gap gap_in_decision(const Lineage& lineage, const DataUse& read, const DataUse& 
 }
 
 // --- It has the right value.
+
+Gap takes_fallback(const DataUse& step) {
+  return spot_at(step,
+                 "writes " + name_of_key(step) +
+                     " with the value of an `or` in place of its result, if an earlier call fails",
+                 "Make that call before the result is fetched, or remove its `or`.");
+}
 
 bool saves_users_value(const DataUse& use) {
   return use.timing != Timing::timer && use.writes() && !use.is_volatile() &&
@@ -140,6 +154,8 @@ Gap gap_in_copy(const Lineage& lineage, const DataUse& step) {
     return spot_at(
         step, "takes all users for the same one, since a message does not say who has caused it",
         "Send that in its key or its value.");
+  if (step.writes() && !mentions(step.key, "{id}") && lineage.may_get_fallback(step, &DataUse::key))
+    return takes_fallback(step);
   const DataUse* const read = lineage.source_of(step);
   if (read == nullptr || read->searches() || lineage.rewrites(step)) return std::nullopt;
   const bool is_moved = lineage.is_cleared_by_its_request(*read);
@@ -148,6 +164,7 @@ Gap gap_in_copy(const Lineage& lineage, const DataUse& step) {
     return std::nullopt;
   const Steps values = left_for(lineage, *read);
   if (!is_moved && values.empty()) return std::nullopt;
+  if (lineage.may_get_fallback(step, &DataUse::value)) return takes_fallback(step);
   const std::string original = name_of_key(*read);
   const auto may_be_late = [&](const DataUse* saved) {
     return saved->request == read->request && !happens_before(*saved, *read);
@@ -186,11 +203,14 @@ std::vector<BlindSpot> gaps_in_kept_writes(const world::System& system) {
 }
 
 std::optional<BlindSpot> visible_overwrite(const world::System& system, Consistency required) {
-  if (required == Consistency::eventual) return std::nullopt;
   const Lineage lineage(system);
   for (const DataUse* const step : lineage.all(is_lasting_effect)) {
     const auto shows_it = [&](const DataUse& read) { return read.is_answer && read.meets(*step); };
     if (!step->writes() || std::ranges::none_of(lineage.uses(), shows_it)) continue;
+    // No later message comes to correct such a copy.
+    if (step->is_sent_as_message() && lineage.may_get_fallback(*step, &DataUse::value))
+      return takes_fallback(*step);
+    if (required == Consistency::eventual) continue;
     for (const auto find : {gap_in_move, gap_in_overwrite, gap_in_copy})
       if (auto gap = find(lineage, *step)) return gap;
   }

@@ -164,11 +164,22 @@ bool Lineage::is_derived(const DataUse& write) const {
   });
 }
 
+bool Lineage::may_get_fallback(const DataUse& step, std::string DataUse::*part) const {
+  const auto has_result = [](const std::string& text) {
+    return mentions_any(text, {"{result}", kNewNumber});
+  };
+  return has_result(step.*part) && std::ranges::any_of(way_to(step), [&](const DataUse* use) {
+           return use->may_have_fallback && use->action.uses_result() &&
+                  has_result(use->key + use->value);
+         });
+}
+
 bool Lineage::is_reliable(const DataUse& read, const DataUse& step) const {
   // A row that never changes can only be missing from its cache.
   DataUse of_store = read;
   if (is_private(read) && writes_to(read).size() == 1) of_store.action.via.clear();
   return read.store != nullptr && is_fresh(system_, uses_, of_store) &&
+         !may_get_fallback(step, &DataUse::value) &&
          std::ranges::none_of(own_hops(read, step), [&](const Hop& hop) {
            return may_be_skipped(hop) && (!hop.is_manifold || hop.has_fallback);
          });

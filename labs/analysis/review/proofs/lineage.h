@@ -47,6 +47,8 @@ class Lineage {
   const DataUse* original_of(const DataUse& write) const;
   // It can be computed again: it has an original, or its timer takes nothing away.
   bool is_derived(const DataUse& write) const;
+  // In its key or its value. The `or` of any later step replaces a result too.
+  bool may_get_fallback(const DataUse& step, std::string DataUse::*part) const;
   // That step gets the store's current value, and never one of a fallback, a cache or a replica.
   bool is_reliable(const DataUse& read, const DataUse& step) const;
   // Both can run a second time for the same data: in a retry, a second delivery or another node's timer.

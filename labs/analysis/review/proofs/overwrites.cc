@@ -109,7 +109,10 @@ const DataUse* doubtful_counter(const Lineage& lineage, const DataUse& step) {
   const bool only_rises = !count.is_volatile() && count.amount() > 0 &&
                           guarantees(*count.store, core::Property::linearizable) &&
                           std::ranges::all_of(lineage.writes_to(count), counts);
-  const bool numbers_all = only_rises && count.store->cells <= step.store->cells &&
+  // Without a separator, the 11th row of user 3 has the same key as the first of user 31.
+  const std::string number(kNewNumber);
+  const bool is_set_apart = !mentions_any(step.key, {"}" + number, number + "{"});
+  const bool numbers_all = only_rises && is_set_apart && count.store->cells <= step.store->cells &&
                            !count.path.back().is_optional && follows_from(count.key, step.key) &&
                            std::ranges::all_of(lineage.writes_to(step), has_same_numbers);
   return numbers_all ? nullptr : &count;
@@ -128,7 +131,8 @@ Gap gap_in_numbers(const Lineage& lineage, const DataUse& step) {
   return spot_at(step,
                  "can get the same number twice from " + name_of_key(*count) +
                      " or another source, and then overwrites the row of another request",
-                 "Use `{id}`, or number all those rows with one `add` to a linearizable store.");
+                 "Use `{id}`, or number all those rows with one `add` to a linearizable store, and "
+                 "set that number apart in the key.");
 }
 
 Gap shared_key(const DataUse& step) {

@@ -334,7 +334,8 @@ class DataTracer {
       else uses_.push_back(own);
       for (const CallGraph::Call& call : visit.calls)
         if (call.step == step && call.action == action) make_call(call, own, flow);
-      if (action.fallback || (own.reads() && !action.is_conditional()))
+      if (action.fallback ||
+          ((own.reads() || own.function == Function::add) && !action.is_conditional()))
         flow.may_have_fallback = action.fallback.has_value();
     }
   }

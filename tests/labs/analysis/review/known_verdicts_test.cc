@@ -424,6 +424,10 @@ const KnownDesign kKnownDesigns[] = {
     {"backup-does-not-fit", "load", "Each node of `vault` would hold"},
     {"orders-in-a-compacted-log", "", "may have compacted its log"},
     {"retention-is-shorter-than-a-rebalance", "", "keeps them only for 4"},
+    {"order-number-after-a-fallback", "", "the value of an `or`"},
+    {"move-after-a-fallback", "", "the value of an `or`"},
+    {"invoice-key-without-separator", "", "same number twice"},
+    {"fan-out-shares-a-mark", "", "for all items of a fan-out"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
