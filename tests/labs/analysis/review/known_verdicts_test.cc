@@ -145,7 +145,7 @@ const KnownDesign kKnownDesigns[] = {
     {"tenants-counted-once", "load", "each disk"},
     {"delete-before-put", "load", "each disk"},
     {"slow-third-shard", "survive", "cannot take the load"},
-    {"many-snapshots", "budget", "for storage"},
+    {"many-snapshots", "load budget", "for storage"},
     {"leak-in-version-two", "load", "`memory`"},
     {"failed-requests-skip-cleanup", "load", "`memory`"},
     {"all-are-declined", "", "gets as far as"},
