@@ -183,8 +183,7 @@ void Library::on_settings(Step& step, const Settings& settings) {
 
 void Library::on_message(Step& step, core::NodeId from, const interfaces::Call& m) {
   if (m.function == core::Function::release) return locks_.release(step, m);
-  if (m.function == core::Function::acquire && LibraryProtocol::refusal(m).empty())
-    return locks_.acquire(step, m);
+  if (m.function == core::Function::acquire) return locks_.acquire(step, m);
   Base::on_message(step, from, m);
 }
 

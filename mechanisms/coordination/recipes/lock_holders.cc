@@ -10,7 +10,7 @@ using interfaces::CallResult;
 using interfaces::CallStatus;
 
 std::string lock_path(const interfaces::Call& call) {
-  return "/" + std::string(kLocksNode) + "/" + call.key;
+  return "/" + std::string(kLocksNode) + "/" + node_name_of_lock(call.key);
 }
 
 // No lock can have this name.

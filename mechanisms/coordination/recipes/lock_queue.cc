@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "mechanisms/coordination/keys.h"
 #include "mechanisms/core/text.h"
 
 namespace coordination {
@@ -46,8 +47,19 @@ QueueStatus queue_status(const std::string& own_node, const std::vector<std::str
   return turn;
 }
 
+std::string node_name_of_lock(std::string_view lock) {
+  std::string name;
+  for (const char letter : lock)
+    name += letter == '/'   ? "%2F"
+            : letter == '>' ? "%3E"
+            : letter == '%' ? "%25"
+                            : std::string{letter};
+  const bool is_reserved = name.empty() || name == "." || name == ".." || name == kLocksNode;
+  return is_reserved ? name + "%" : name;
+}
+
 std::string wait_edge_name(std::string_view holding, std::string_view wanted) {
-  return std::string(holding) + ">" + std::string(wanted) + "-";
+  return node_name_of_lock(holding) + ">" + node_name_of_lock(wanted) + "-";
 }
 
 bool closes_cycle(std::string_view own_edge, const std::vector<std::string>& waits) {

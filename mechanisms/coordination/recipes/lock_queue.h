@@ -35,6 +35,9 @@ struct QueueStatus {
 QueueStatus queue_status(const std::string& own_node, const std::vector<std::string>& queue,
                          std::uint64_t came, Recipe recipe, std::uint32_t places);
 
+// A lock may have any name, such as the regional key `eu-west-1/anna`. A node may not.
+std::string node_name_of_lock(std::string_view lock);
+
 // The wait-for graph across locks is a list of sequential nodes. `L1>L2-0000000007`: the holder of
 // L1 waits for L2.
 std::string wait_edge_name(std::string_view holding, std::string_view wanted);

@@ -385,11 +385,12 @@ std::string value_of(SystemRun& run, const std::string& key) {
 }
 
 // Each request appends its token twice, and another holder's would come between them.
-std::string critical_section(const std::string& kind, const std::string& load) {
+std::string critical_section(const std::string& kind, const std::string& load,
+                             const std::string& lock = "one") {
   return group("load", "users", 1, "to = [\"app\"]\nsettings = { " + load + " }") +
          group("app", "service", 3,
-               R"(on.go = ["locks.acquire one", "db.append log {token},", "work 5ms",
-                           "db.append log {token},"])") +
+               "on.go = 'locks.acquire " + lock +
+                   "; db.append log {token},; work 5ms; db.append log {token},'") +
          lock_service(kind) + users("mix.reads = 1") + store("raft");
 }
 
@@ -412,6 +413,14 @@ TEST_P(AnyLock, IsHeldByOneAtATimeWithIncreasingTokensWhicheverServerCrashes) {
     EXPECT_GT(tokens.size(), 300u);
     EXPECT_TRUE(std::ranges::is_sorted(tokens));
     EXPECT_LE(std::set(tokens.begin(), tokens.end()).size(), tokens.size() / 2 + 2);
+  }
+}
+
+TEST_P(AnyLock, MayHaveAnyName) {
+  for (const std::string name : {"eu-west-1/anna", "/", "..", "locks", "a>b%"}) {
+    SystemRun run(critical_section(GetParam(), "rate = 0, sessions = 3", name));
+    ASSERT_TRUE(run.is_healthy(1s)) << name;
+    EXPECT_TRUE(std::ranges::is_sorted(logged_tokens(run))) << name;
   }
 }
 
