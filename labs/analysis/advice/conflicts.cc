@@ -28,6 +28,19 @@ std::optional<Conflict> partition_conflict(const Needs& needs) {
           "consistency, or to survive the loss of one zone."};
 }
 
+// Bailis et al. (2013) again: these guarantees are available only while a user can stay with one copy.
+std::optional<Conflict> session_conflict(const Needs& needs) {
+  if (needs.requirements.consistency < review::Consistency::read_your_writes ||
+      needs.has(Need::strong) || !needs.has(Need::partitions) || !needs.has(Need::no_errors))
+    return std::nullopt;
+  return Conflict{
+      .topics = {Topic::survival, Topic::consistency},
+      .sentence =
+          "A partition can cut users off from all nodes that have their last write. The others "
+          "must then refuse them or return old data, unless the users' own client keeps its "
+          "writes. Allow errors for a few seconds, or ask for eventual consistency."};
+}
+
 // Whether the latency is missed if all writes from this many of the users' regions are too slow.
 bool slow_writes_matter(const Needs& needs, std::size_t regions) {
   constexpr double kRounding = 1e-9;
@@ -124,7 +137,8 @@ std::vector<Conflict> find_conflicts(const Needs& needs) {
   const auto beyond_region = copy_conflict(needs, review::Disaster::region);
   std::vector<Conflict> conflicts;
   for (const auto& conflict :
-       {size_conflict(needs), partition_conflict(needs), distance_conflict(needs),
+       {size_conflict(needs), partition_conflict(needs), session_conflict(needs),
+        distance_conflict(needs),
         beyond_region ? beyond_region : copy_conflict(needs, review::Disaster::zone)})
     if (conflict) conflicts.push_back(*conflict);
   return conflicts;

@@ -57,7 +57,10 @@ Entries draw_requirements(std::uint64_t seed) {
 std::optional<Topic> impossible_topic(const review::Requirements& required) {
   const auto survival = required.survival.value_or(review::Requirements::Survival{});
   const bool is_strong = required.consistency >= review::Consistency::linearizable;
-  if (is_strong && survival.disaster == review::Disaster::partition) return Topic::survival;
+  const bool needs_own_writes =
+      required.consistency >= review::Consistency::read_your_writes && survival.within == 0s;
+  if ((is_strong || needs_own_writes) && survival.disaster == review::Disaster::partition)
+    return Topic::survival;
   const bool loses_region = survival.disaster == review::Disaster::region;
   const bool writes_travel =
       is_strong ? loses_region || required.users.size() > 1 || required.availability > 0.99998
@@ -220,6 +223,9 @@ TEST(Advise, NamesOnlyWhatIsImpossible) {
   };
   EXPECT_EQ(conflicts("", "linearizable", "any partition"), 1u);
   EXPECT_EQ(conflicts("", "causal", "any partition"), 0u);
+  EXPECT_EQ(conflicts("", "read your own writes", "any partition, without errors"), 1u);
+  EXPECT_EQ(conflicts("", "linearizable", "any partition, without errors"), 1u);
+  EXPECT_EQ(conflicts("", "monotonic reads", "any partition, without errors"), 0u);
   EXPECT_EQ(conflicts("99 % of writes under 5 ms", "linearizable", ""), 1u);
   EXPECT_EQ(conflicts("99 % of writes under 72 ms", "linearizable", ""), 0u);
   EXPECT_EQ(conflicts("99 % under 5 ms", "", "the loss of one region"), 1u);
