@@ -126,7 +126,7 @@ Occasion parse_occasion(Phrase& phrase) {
       {"every quarter hour|every quarter-hour", 4},
       {"every minute", 60}};
   double hourly = 0;
-  bool is_all_week = phrase.has_next("every");
+  bool is_all_week = phrase.has_next("every"), is_nightly = false;
   using Word = WeeklyHours::Word;
   WeeklyHours week;
   do {
@@ -136,13 +136,14 @@ Occasion parse_occasion(Phrase& phrase) {
     // In `weekday and weekend evenings`, both words describe the evenings.
     if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
     is_all_week |= phrase.has_next("summer|winter|spring|autumn|fall|months|weeks|seasons");
+    is_nightly |= phrase.has_next("midnight|dawn");
     if (phrase.has_next("and|plus|&|or")) week.add_and();
     for (const auto& [words, times] : kTimesAnHour)
       if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, days, hours] : kDaysAndHours)
       if (phrase.has_next(words)) week.add(days == 0 ? Word::hours : Word::other, days, hours);
   } while (skip_word_of_time(phrase));
-  if (!week.total() && hourly == 0 && !is_all_week) return {};
+  if (!week.total() && hourly == 0 && !is_all_week) return is_nightly ? Occasion{7, 2} : Occasion{};
   const Occasion whole = week.total().value_or(Occasion{7, 24});
   if (hourly == 0) return whole;
   if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");

@@ -324,6 +324,7 @@ TEST(Requirements, SayHowLongThePeakLasts) {
                                     {"10x when tickets go on sale", 1},
                                     {"3x on Saturday and Sunday", 48},
                                     {"3x on Friday evenings", 4},
+                                    {"3x at midnight for 2 hours", 14},
                                     {"5x in the hour after the launch for 1 hour", 1},
                                     {"3x on Friday until midnight", 24},
                                     {"3x at every shift change for 1 hour", 7},
