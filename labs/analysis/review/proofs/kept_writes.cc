@@ -54,6 +54,18 @@ const DataUse* early_mark(const Lineage& lineage, const DataUse& read, const Dat
   return nullptr;
 }
 
+Gap decided_by_fallback(const DataUse& branch, const DataUse* read, const DataUse& step) {
+  if (read != nullptr && read->meets(step) && step.function == Function::put)
+    return spot_at(branch,
+                   "takes the value of an `or` for that of " + name_of_key(step) +
+                       " if the read fails, and may then overwrite what it has not seen",
+                   "Remove that `or`, or store a default with `create`.");
+  return spot_at(
+      branch,
+      "may leave out " + name_of_key(step) + " if an earlier call fails, and still reports success",
+      "Remove the `or` of that call.");
+}
+
 // It may keep the work from running, while the request or the message counts as done.
 Gap gap_in_decision(const Lineage& lineage, const DataUse& read, const DataUse& work,
                     bool only_opens) {
@@ -128,10 +140,7 @@ Gap gap_in_conditions(const Lineage& lineage, const DataUse& step) {
   for (const DataUse* const branch : lineage.way_to(step)) {
     const DataUse* const read = branch->tested ? &lineage.uses()[*branch->tested] : nullptr;
     if (branch->tests_fallback && !(step.timing == Timing::timer && lineage.is_derived(step)))
-      return spot_at(*branch,
-                     "may leave out " + name_of_key(step) +
-                         " if an earlier call fails, and still reports success",
-                     "Remove the `or` of that call.");
+      return decided_by_fallback(*branch, read, step);
     if (read == nullptr || !branch->action.is_conditional()) continue;
     // A second attempt finds a counter only higher.
     const bool only_opens = branch->action.above && !branch->action.up_to &&
