@@ -205,7 +205,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"guard-too-small", "", "stricter"},
     {"counter-ahead-of-its-post", "", "may lag behind"},
     {"notice-ahead-of-its-post", "", "may lag behind"},
-    {"rare-export-takes-a-worker", "", "delays too many other"},
+    {"rare-export-takes-a-worker", "latency", "delays too many other"},
     {"long-ejection-ends", "survive", "`api`"},
     {"survivor-stalls-too-often", "survive", "`w`"},
     {"retries-run-out-after-a-fault", "survive", "`api`"},
