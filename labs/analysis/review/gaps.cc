@@ -4,6 +4,7 @@
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/histories/ledger.h"
+#include "labs/analysis/review/incidents/coincidences.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
@@ -476,6 +477,20 @@ Doubt gap_in_search(Examination& examination, Topic topic) {
   return {timers.empty() ? "" : gap_in_time(timers.back(), design.assumptions)};
 }
 
+// For rules that one late or lost message would break, without any fault.
+Doubt gap_in_single_messages(Examination& examination) {
+  const Design& design = examination.design();
+  const LoadResult& usual = examination.usual();
+  if (!usual.settled) return {};
+  Doubt gap{gap_in_quotas_of_messages(design, usual)};
+  if (gap.empty()) gap = gap_in_coincidences(examination.runner(), design, usual, kWeek);
+  if (gap.empty() && design.requirements.peak > design.requirements.load &&
+      examination.peak().settled)
+    gap = gap_in_coincidences(examination.runner(), design, examination.peak(),
+                              design.requirements.peak_seconds);
+  return gap;
+}
+
 // Handlers can hold up requests in ways that few runs meet.
 std::string gap_in_handlers(const Design& design, core::Duration patience) {
   for (const auto& spot : {abandoned_claim(design.system, patience), stored_fallback(design.system),
@@ -496,6 +511,8 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::survival) gap = gap_in_subscribers(design.system);
   if (gap.empty() && topic == Topic::survival)
     gap = gap_in_missed_resets(design, examination.usual());
+  if (gap.empty() && topic == Topic::survival && !design.requirements.survival->may_lose_writes)
+    gap = gap_in_quotas_of_messages(design, examination.usual());
   if (gap.empty() && topic == Topic::load)
     gap = gap_in_quota_chances(design, examination.usual(), kMaxFailedShare, includes_peak(topic));
   if (gap.empty() && topic == Topic::survival)
@@ -549,6 +566,8 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
       std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values);
   if (gap.empty() && topic == Topic::rules && needs_every_message && examination.usual().settled)
     gap = gap_in_dead_letter_odds(examination.usual(), design);
+  if (gap.empty() && topic == Topic::rules && needs_every_message && !limits_lag)
+    gap = gap_in_single_messages(examination);
   if (topic == Topic::consistency || (topic == Topic::rules && !limits_lag)) return gap;
   if (gap.empty()) gap = {gap_in_first_runs(examination, topic)};
   if (gap.empty()) gap = gap_in_variants(examination.worst_cases(), topic);
@@ -557,6 +576,7 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);
   if (gap.empty() && topic == Topic::rules && examination.usual().settled)
     gap = gap_in_cold_jobs(examination.usual(), design);
+  if (gap.empty() && topic == Topic::rules) gap = gap_in_single_messages(examination);
   return gap;
 }
 

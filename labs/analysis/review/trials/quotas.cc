@@ -143,6 +143,20 @@ std::string describe_missed_reset(const Inflow& counters, double outage) {
          ". Make that limit last two periods.";
 }
 
+// `spare`: the share of its writes that may find it used up.
+std::string gap_in_quota(const world::System& system, const DataUses& uses, const Inflow& counters,
+                         const LoadResult& usual, double spare) {
+  if (const double share = share_over_quotas(counters, usual.key_skew); share > spare)
+    return "But in " + describe_overflow(counters, share) + " Raise that limit.";
+  const double hottest = usual.key_skew.hottest_share,
+               outage = outage_after_missed_reset(counters, hottest);
+  const double downtime = std::max(outage_after_missed_reset(counters, 0), hottest * outage);
+  if (outage > 0 &&
+      chance_of_missed_reset(system, uses, counters, usual) * downtime > spare * counters.lifetime)
+    return describe_missed_reset(counters, outage);
+  return "";
+}
+
 }  // namespace
 
 std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew) {
@@ -162,15 +176,21 @@ std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, 
                                  bool includes_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(system, usual.actions);
-  for (const Inflow& counters : counters_of(design, uses, includes_peak)) {
-    if (const double share = share_over_quotas(counters, usual.key_skew); share > spare)
-      return "But in " + describe_overflow(counters, share) + " Raise that limit.";
-    const double hottest = usual.key_skew.hottest_share,
-                 outage = outage_after_missed_reset(counters, hottest);
-    const double downtime = std::max(outage_after_missed_reset(counters, 0), hottest * outage);
-    if (outage > 0 && chance_of_missed_reset(system, uses, counters, usual) * downtime >
-                          spare * counters.lifetime)
-      return describe_missed_reset(counters, outage);
+  for (const Inflow& counters : counters_of(design, uses, includes_peak))
+    if (std::string gap = gap_in_quota(system, uses, counters, usual, spare); !gap.empty())
+      return gap;
+  return "";
+}
+
+// A counter that starts anew within a minute is left to the bursts of coincidences.h.
+std::string gap_in_quotas_of_messages(const Design& design, const LoadResult& usual) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(system, usual.actions);
+  for (const Inflow& counters : counters_of(design, uses, /*includes_peak=*/true)) {
+    if (!counters.write.is_sent_as_message() || counters.lifetime <= 60) continue;
+    const double spare = 0.1 / (counters.gross_rate * kWeek + 1);
+    if (std::string gap = gap_in_quota(system, uses, counters, usual, spare); !gap.empty())
+      return gap;
   }
   return "";
 }

@@ -10,6 +10,8 @@ std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew)
 // For a requirement that leaves room for only that share of failures. Empty if it is enough.
 std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, double spare,
                                  bool includes_peak);
+// For a requirement that needs every message: a subscriber must not find one used up even once in a week.
+std::string gap_in_quotas_of_messages(const Design& design, const LoadResult& usual);
 // For survival: a fault may strike at the moment when a timer is to reset one.
 std::string gap_in_missed_resets(const Design& design, const LoadResult& usual);
 // What the computation would have to guess.

@@ -122,23 +122,6 @@ outcome::Subscription counterpart(const outcome::Subscription& of,
   return same == all.end() ? outcome::Subscription{} : *same;
 }
 
-// The tightest rule about that subscriber, or about one to which it sends messages.
-std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber) {
-  std::set<std::string> waiting{strings::to_lower(subscriber)};
-  for (const DataUse& use : trace_data(design.system))
-    if (use.function == core::Function::send && use.store != nullptr &&
-        use.service->name == subscriber && use.timing == DataUse::Timing::message)
-      for (const world::Group& next : design.system.groups)
-        for (const core::Connection& to : next.connections)
-          if (to.subscribes && to.group == use.store->name)
-            waiting.insert(strings::to_lower(next.name));
-  std::optional<core::Duration> least;
-  for (const world::Rule& rule : design.requirements.rules)
-    if (rule.type == world::Rule::Type::max_lag && waiting.contains(rule.subscriber))
-      least = std::min(least.value_or(rule.lag), rule.lag);
-  return least;
-}
-
 // How many attempts a message gets in that time if they all fail. It errs on the low side.
 double attempts_within(core::Duration lag, Experiment experiment, const Design& design,
                        const outcome::Subscription& of) {
@@ -178,6 +161,22 @@ core::Distribution with_frequent_extreme(const core::Distribution& time, double 
 }
 
 }  // namespace
+
+std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber) {
+  std::set<std::string> waiting{strings::to_lower(subscriber)};
+  for (const DataUse& use : trace_data(design.system))
+    if (use.function == core::Function::send && use.store != nullptr &&
+        use.service->name == subscriber && use.timing == DataUse::Timing::message)
+      for (const world::Group& next : design.system.groups)
+        for (const core::Connection& to : next.connections)
+          if (to.subscribes && to.group == use.store->name)
+            waiting.insert(strings::to_lower(next.name));
+  std::optional<core::Duration> least;
+  for (const world::Rule& rule : design.requirements.rules)
+    if (rule.type == world::Rule::Type::max_lag && waiting.contains(rule.subscriber))
+      least = std::min(least.value_or(rule.lag), rule.lag);
+  return least;
+}
 
 std::string gap_in_retries(const std::vector<LoadResult>& windows) {
   const std::vector<outcome::Subscription>& all = windows.front().outcome.subscriptions;

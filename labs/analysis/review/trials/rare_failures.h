@@ -5,6 +5,9 @@
 
 namespace review {
 
+// The tightest rule about that subscriber, or about one to which it sends messages.
+std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber);
+
 // A few messages that can never succeed make no backlog that would show. Their retries do, in these
 // successive windows.
 std::string gap_in_retries(const std::vector<LoadResult>& windows);

@@ -64,25 +64,19 @@ bool add_traffic_of(Experiment experiment, const Design& design, const world::Gr
   return has_ended;
 }
 
-struct KeySample {
-  std::map<std::string, double> counts;
-  double size = 0;
+}  // namespace
 
-  double share_of(const std::string& key) const {
-    return counts.contains(key) ? counts.at(key) / size : 0;
-  }
-  // Of many equal keys, some are ahead by chance.
-  bool stands_out(double count) const {
-    return count - 3 * std::sqrt(count) > 1.2 * size / static_cast<double>(counts.size());
-  }
-  double same_key_chance() const {
-    double pairs = 0;
-    for (const auto& [key, count] : counts) pairs += count * (count - 1);
-    return std::max(0.0, pairs - 4 * std::sqrt(pairs)) / (size * size + 1);
-  }
-};
+bool KeySample::stands_out(double count) const {
+  return count - 3 * std::sqrt(count) > 1.2 * size() / static_cast<double>(counts.size());
+}
 
-// By group of users, however seldom it sends. Without servers, thousands of requests cost little.
+double KeySample::same_key_chance() const {
+  double pairs = 0;
+  for (const auto& [key, count] : counts) pairs += count * (count - 1);
+  return std::max(0.0, pairs - 4 * std::sqrt(pairs)) / (size() * size() + 1);
+}
+
+// Without servers, thousands of requests cost little.
 std::map<std::string, KeySample> sample_keys(Experiment experiment) {
   KeptEvents calls(
       [](const record::Event& event) { return event.kind == record::EventKind::invoke; });
@@ -93,14 +87,11 @@ std::map<std::string, KeySample> sample_keys(Experiment experiment) {
   std::map<std::string, KeySample> samples;
   for (const auto& [event, body] : calls.all()) {
     KeySample& sample = samples[group_of(experiment.system(), event.node).name];
-    // The first letter only tells a set or a counter from a plain value.
-    ++sample.counts[core::decode<core::Invocation>(body).key.erase(0, 1)];
-    ++sample.size;
+    sample.keys.push_back(core::decode<core::Invocation>(body).key);
+    ++sample.counts[KeySample::stem_of(sample.keys.back())];
   }
   return samples;
 }
-
-}  // namespace
 
 KeySkew measure_key_skew(const Experiment& warm) {
   const auto grows = [](const DataUse& use) {
@@ -120,7 +111,7 @@ KeySkew measure_key_skew(const Experiment& warm) {
     for (const auto& [key, count] : sample.counts) {
       if (!sample.stands_out(count)) continue;
       KeySkew::Popular& popular = skew.popular[key];
-      popular.write_share = std::max(popular.write_share, count / sample.size);
+      popular.write_share = std::max(popular.write_share, count / sample.size());
       for (const auto& [readers, reads] : samples)
         popular.read_shares[readers] = reads.share_of(key);
       skew.hottest_share = std::max(skew.hottest_share, popular.write_share);

@@ -4,6 +4,22 @@
 
 namespace review {
 
+struct KeySample {
+  std::vector<std::string> keys;
+  std::map<std::string, double> counts;  // By stem.
+
+  // The first letter only tells a set or a counter from a plain value.
+  static std::string stem_of(std::string key) { return key.erase(0, 1); }
+  double size() const { return static_cast<double>(keys.size()); }
+  double share_of(const std::string& stem) const {
+    return counts.contains(stem) ? counts.at(stem) / size() : 0;
+  }
+  bool stands_out(double count) const;  // Of many equal keys, some are ahead by chance.
+  double same_key_chance() const;
+};
+// By group of users, however seldom it sends.
+std::map<std::string, KeySample> sample_keys(Experiment experiment);
+
 struct KeySkew {
   double hottest_share = 0;    // Of the users' requests.
   double same_key_chance = 0;  // For two of them.

@@ -9,6 +9,9 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"time-for-two-turns-at-a-lock", "", ""},
+    {"mail-provider-has-room", "", ""},
+    {"subscriber-has-a-quota", "", "Raise that limit"},
     {"sweep-misses-the-blobs", "load budget", "new data on each disk"},
     {"reset-goes-through-values", "load", "before anything resets"},
     {"view-after-a-fallback", "", "the value of an `or`"},

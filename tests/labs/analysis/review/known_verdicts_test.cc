@@ -428,6 +428,10 @@ const KnownDesign kKnownDesigns[] = {
     {"move-after-a-fallback", "", "the value of an `or`"},
     {"invoice-key-without-separator", "", "same number twice"},
     {"fan-out-shares-a-mark", "", "for all items of a fan-out"},
+    {"throttled-for-each-recipient", "", "for one key"},
+    {"mail-provider-has-a-limit", "", "chance may bring"},
+    {"two-messages-for-one-lock", "", "for one key"},
+    {"conflict-delays-a-message", "", "for one key"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),

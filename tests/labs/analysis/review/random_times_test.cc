@@ -1,5 +1,6 @@
 #include "labs/analysis/review/runs/random_times.h"
 
+#include "labs/analysis/review/incidents/coincidences.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -30,6 +31,27 @@ TEST(RandomTimes, AreFixedAtAQuantileOfTheirSum) {
   EXPECT_NEAR(seconds(both[0] + both[1]), 6.64, 0.1);
   EXPECT_NEAR(seconds(alone[0]), 4.61, 0.1);
   EXPECT_NEAR(seconds(draws_within(times, {})[1]), 1, 0.02);
+}
+
+TEST(Coincidences, AreAsDenseAsThoseOfOneRunInTen) {
+  constexpr double kRate = 10, kHorizon = 60, kRuns = 500;
+  core::Rng rng(1);
+  std::vector<double> arrivals{0};
+  while (arrivals.back() < kRuns * kHorizon)
+    arrivals.push_back(arrivals.back() - std::log(1 - rng.uniform01()) / kRate);
+  for (const double window : {0.001, 0.03, 1.0}) {
+    const auto times_in_a_run = [&](std::size_t count) {
+      double times = 0;
+      for (std::size_t last = count - 1; last < arrivals.size(); ++last)
+        times += arrivals[last] - arrivals[last + 1 - count] <= window;
+      return times / kRuns;
+    };
+    const int densest = densest_arrivals(kRate, window, kHorizon);
+    EXPECT_GT(times_in_a_run(densest), 0.08) << window;
+    EXPECT_LT(times_in_a_run(densest + 1), 0.2) << window;
+  }
+  EXPECT_EQ(densest_arrivals(1e-6, 1, 1000), 1);
+  EXPECT_EQ(densest_arrivals(1e-6, 1, 1000, /*streams=*/1e9), 2);
 }
 
 }  // namespace

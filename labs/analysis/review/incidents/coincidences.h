@@ -1,0 +1,17 @@
+// Requests arrive at random, so once in a week many more come at once than any run has seen, or several for
+// the same key. Users hardly notice that. But a rule about messages allows no exception, and one refusal by a
+// limiter, one aborted transaction or one wait for a lock can break it. So those moments are staged.
+#pragma once
+#include "labs/analysis/review/trials/load.h"
+
+namespace review {
+
+// The most arrivals within `window` that are worth a trial, if each of `streams` gets `rate` a second for
+// `horizon`. All times are in seconds.
+int densest_arrivals(double rate, double window, double horizon, double streams = 1);
+
+// `load` must hold. It lasts that many seconds in a week.
+Doubt gap_in_coincidences(Runner& runner, const Design& design, const LoadResult& load,
+                          double horizon);
+
+}  // namespace review
