@@ -1,5 +1,6 @@
 #include "labs/analysis/review/budget.h"
 
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/wording.h"

@@ -63,7 +63,10 @@ std::string premise_of_locks(const LoadResult& load) {
              wording::milliseconds(calls.answer_ms /
                                    static_cast<double>(load.outcome.all.ended())) +
              " for a lock at " + wording::group(calls.callee) +
-             ", which may be nearer to its limit than any node.";
+             (load.lock.group == calls.callee
+                  ? ", which is taken about " + wording::percent(load.lock.utilization) +
+                        " of the time."
+                  : ", which may be nearer to its limit than any node.");
   return "";
 }
 

@@ -276,4 +276,33 @@ std::vector<outcome::Subscription> drain_subscriptions(Experiment& experiment) {
   }
 }
 
+core::Duration oldest_message_age(const Experiment& experiment,
+                                  const std::set<std::string>& subscribers) {
+  core::Duration oldest{};
+  for (const outcome::Subscription& messages :
+       experiment.account().subscriptions(experiment.now() - 1s, experiment.now()))
+    if (subscribers.contains(messages.subscriber)) oldest = std::max(oldest, messages.oldest_age);
+  return oldest;
+}
+
+std::uint64_t events_for_messages(const Design& design) {
+  return static_cast<std::uint64_t>(1e6 * std::max(2.0, design.assumptions.soak_events));
+}
+
+bool await_messages(Experiment& experiment, const Design& design,
+                    const std::set<std::string>& subscribers, core::Duration usual_age) {
+  if (subscribers.empty()) return true;
+  const std::uint64_t last_event = experiment.world().event_count() + events_for_messages(design);
+  const core::Time deadline = experiment.now() + design.assumptions.longest_run;
+  // One message may lead to others, which are not yet old when it is done.
+  for (int calm_seconds = 0; calm_seconds < 2;) {
+    if (experiment.now() >= deadline || experiment.world().event_count() >= last_event)
+      return false;
+    experiment.run_for(1s);
+    const bool is_calm = oldest_message_age(experiment, subscribers) < 500ms + 2 * usual_age;
+    calm_seconds = is_calm ? calm_seconds + 1 : 0;
+  }
+  return true;
+}
+
 }  // namespace review

@@ -25,4 +25,14 @@ std::optional<outcome::Subscription> flaky_subscription(const world::System& sys
                                                         const outcome::Outcome& outcome);
 std::string describe_flaky(const outcome::Subscription& messages);
 
+// A request or a job is not over until its messages are processed. These are for such subscribers.
+core::Duration oldest_message_age(const Experiment& experiment,
+                                  const std::set<std::string>& subscribers);
+std::uint64_t events_for_messages(const Design& design);  // For which a run waits at most.
+// Returns whether they have caught up by then. `usual_age`: how old a message gets anyway.
+bool await_messages(Experiment& experiment, const Design& design,
+                    const std::set<std::string>& subscribers, core::Duration usual_age = {});
+inline constexpr char kAdviceOnLongMessages[] =
+    "Make them faster, or raise the assumptions `longest_run` and `soak_events`.";
+
 }  // namespace review

@@ -268,11 +268,11 @@ std::string Failures::clause() const {
   return wording::percent(requests.failed_share()) + " of the " + name + " fail";
 }
 
-Failures worst_failures(const outcome::Outcome& outcome) {
-  const auto is_certain = [](const outcome::Requests& requests) {
+Failures worst_failures(const outcome::Outcome& outcome, double burst) {
+  const auto is_certain = [&](const outcome::Requests& requests) {
     const auto failed = static_cast<double>(requests.failed);
     const double allowed = kMaxFailedShare * static_cast<double>(requests.ended());
-    return std::abs(failed - allowed) >= 2 * std::sqrt(failed);
+    return std::abs(failed - allowed) >= 2 * std::sqrt(failed * burst);
   };
   Failures worst{.requests = outcome.all};
   // All requests stand for a class that does no worse.

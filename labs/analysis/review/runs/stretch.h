@@ -27,7 +27,8 @@ struct Failures {
   bool are_too_many() const { return requests.failed_share() >= kMaxFailedShare; }
   std::string clause() const;  // "3 % of the `checkout` requests fail"
 };
-Failures worst_failures(const outcome::Outcome& outcome);
+// `burst`: how many requests tend to fail together.
+Failures worst_failures(const outcome::Outcome& outcome, double burst = 1);
 
 // The slowest class of those that the latency requirement is about. A store's gets and puts are one.
 struct Tail {

@@ -97,6 +97,14 @@ bool has_precise_tail(const LoadResult& load) {
          (memories > 500 && load.tail.relative_error < 0.045 && error_of_queue(load) < 0.07);
 }
 
+// Once a queue is too long, it stays so for a while. Returns whether the load holds, or may only seem not to.
+bool allow_for_bursts(LoadResult& load) {
+  if (fullest_queue(load) <= kQueuesUp || load.busiest.utilization >= kSaturated)
+    return load.point.holds;
+  load.failures = worst_failures(load.outcome, 2 / (1 - fullest_queue(load)));
+  return load.point.holds || (!load.failures.is_certain && !load.queue.rises());
+}
+
 bool is_stable(const LoadResult& load, const Effort& effort) {
   using Direction = QueueTrend::Direction;
   if (!load.point.holds || !load.failures.is_certain) return false;
@@ -401,7 +409,7 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
   for (;;) {
     const StretchStart start(experiment);
     LoadResult now = measure_window(experiment, design, length);
-    const bool may_warm = has_caches(now.system);
+    const bool may_hold = allow_for_bursts(now), may_warm = has_caches(now.system);
     const bool has_settled = before ? !is_improving(*before, now) : !may_warm;
     const bool fails = fails_for_certain(now);
     if (fails && has_settled &&
@@ -409,7 +417,7 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
       return now;
     const bool is_flawless = is_good(now.point, design) && now.outcome.all.failed == 0;
     if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
-    if (!now.point.holds || !has_settled) steady.reset();
+    if (!may_hold || !has_settled) steady.reset();
     else if (!steady) steady = start;
     if (steady && steady->at < start.at && now.point.is_rough)
       if (LoadResult all = measure_since(experiment, design, *steady); is_stable(all, effort))
@@ -418,7 +426,7 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
     const bool may_level_off =
         effort.gives_verdict && now.queue.rises() && !fails && now.busiest.utilization < kSaturated;
     const std::uint64_t budget =
-        (now.point.holds && effort.is_precise) || may_level_off ? 8 * effort.events : effort.events;
+        (may_hold && effort.is_precise) || may_level_off ? 8 * effort.events : effort.events;
     if (before && (experiment.world().event_count() - first_event > budget ||
                    length > 8 * design.assumptions.longest_run))
       return steady && now.point.is_rough ? measure_since(experiment, design, *steady) : now;
@@ -478,35 +486,6 @@ void run_lightly_for(Experiment& experiment, core::Duration length) {
   slow_down_for(experiment, length);
   experiment.run_for(length);
   experiment.set_pace(pace);
-}
-
-core::Duration oldest_message_age(const Experiment& experiment,
-                                  const std::set<std::string>& subscribers) {
-  core::Duration oldest{};
-  for (const outcome::Subscription& messages :
-       experiment.account().subscriptions(experiment.now() - 1s, experiment.now()))
-    if (subscribers.contains(messages.subscriber)) oldest = std::max(oldest, messages.oldest_age);
-  return oldest;
-}
-
-std::uint64_t events_for_messages(const Design& design) {
-  return static_cast<std::uint64_t>(1e6 * std::max(2.0, design.assumptions.soak_events));
-}
-
-bool await_messages(Experiment& experiment, const Design& design,
-                    const std::set<std::string>& subscribers, core::Duration usual_age) {
-  if (subscribers.empty()) return true;
-  const std::uint64_t last_event = experiment.world().event_count() + events_for_messages(design);
-  const core::Time deadline = experiment.now() + design.assumptions.longest_run;
-  // One message may lead to others, which are not yet old when it is done.
-  for (int calm_seconds = 0; calm_seconds < 2;) {
-    if (experiment.now() >= deadline || experiment.world().event_count() >= last_event)
-      return false;
-    experiment.run_for(1s);
-    const bool is_calm = oldest_message_age(experiment, subscribers) < 500ms + 2 * usual_age;
-    calm_seconds = is_calm ? calm_seconds + 1 : 0;
-  }
-  return true;
 }
 
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate) {

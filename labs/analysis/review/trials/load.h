@@ -109,16 +109,6 @@ void await_scaling_in(Experiment& experiment, const Design& design, double event
 void slow_down_for(Experiment& experiment, core::Duration length);
 void run_lightly_for(Experiment& experiment, core::Duration length);  // And then resumes its pace.
 
-// A request or a job is not over until its messages are processed. These are for such subscribers.
-core::Duration oldest_message_age(const Experiment& experiment,
-                                  const std::set<std::string>& subscribers);
-std::uint64_t events_for_messages(const Design& design);  // For which a run waits at most.
-// Returns whether they have caught up by then. `usual_age`: how old a message gets anyway.
-bool await_messages(Experiment& experiment, const Design& design,
-                    const std::set<std::string>& subscribers, core::Duration usual_age = {});
-inline constexpr char kAdviceOnLongMessages[] =
-    "Make them faster, or raise the assumptions `longest_run` and `soak_events`.";
-
 // For a verdict: the first stretch that does not hold, or else the steady state with the slowest tail.
 LoadResult measure_required_load(Runner& runner, const Design& design, double rate);
 // Only the steady state, and no more precisely than it takes to tell whether it holds.

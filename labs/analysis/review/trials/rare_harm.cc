@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/random_times.h"

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/load.h"

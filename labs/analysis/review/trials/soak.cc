@@ -3,6 +3,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/runs/own_settings.h"

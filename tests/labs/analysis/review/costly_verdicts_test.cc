@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"lock-only-just-holds", "latency", "is taken about"},
     {"time-for-two-turns-at-a-lock", "", ""},
     {"mail-provider-has-room", "", ""},
     {"subscriber-has-a-quota", "", "Raise that limit"},
