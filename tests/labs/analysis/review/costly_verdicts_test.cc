@@ -305,7 +305,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"sync-job-reaches-a-thousand-keys", "", "first keys that a scan finds"},
     {"stock-runs-out-behind-a-queue", "", "fails its check"},
     {"retention-by-bytes", "", "`q.retention_bytes`"},
-    {"list-for-each-category", "", "extends `cat:"},
+    {"list-for-each-category", "load", "extends the value"},
     {"too-large-for-the-feed", "consistency", "which no user has written"},
     {"outbox-outlives-its-broker", "survive", "the backlog of `db-relay`"},
     {"nightly-copy-is-billed", "budget", "for traffic"},
