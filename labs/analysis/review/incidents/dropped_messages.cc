@@ -39,11 +39,6 @@ bool is_relied_on(const Design& design, Topic topic, const DataUses& uses, const
   });
 }
 
-// Also if a timer has published that message.
-bool comes_by_message(const DataUse& use) {
-  return use.timing == DataUse::Timing::message || !std::ranges::all_of(use.path, &Hop::is_awaited);
-}
-
 // A cache or a token may hide the loss of a whole group until it expires, and a timer may not have been due.
 // Returns whether there is any such thing.
 bool await_late_effects(Experiment& experiment, const Fault& fault, core::Time repaired) {
@@ -242,7 +237,7 @@ std::optional<DroppedMessages> find_dropped_messages(Runner& runner, const Desig
   GroupNames writers, subscribers, needed;
   const DataUses uses = trace_data(design.system);
   for (const DataUse& use : uses)
-    if (use.timing != DataUse::Timing::awaited && use.writes() && comes_by_message(use) &&
+    if (use.timing != DataUse::Timing::awaited && use.writes() && use.is_sent_as_message() &&
         is_relied_on(design, topic, uses, use))
       writers.insert(use.service->name);
   if (writers.empty()) return std::nullopt;

@@ -196,8 +196,9 @@ Gap gap_in_copy(const Lineage& lineage, const DataUse& step) {
                                     !read->expected && !mentions(step.key, "{result}");
   if (is_moved && is_unconditional_put && (lineage.can_repeat(step, *read) || !step.has_new_keys()))
     return spot_at(step,
-                   "clears " + original +
-                       ", so a second attempt finds nothing there and stores that over the copy",
+                   "copies " + original +
+                       " again in a second attempt, and stores nothing over the copy if it has "
+                       "been cleared by then",
                    "Store the copy with `create`.");
   return std::nullopt;
 }

@@ -228,7 +228,7 @@ TEST(SecondAttempt, MustNotCopyWhatTheFirstHasDeleted) {
                                   "on.'log.uploaded' = 'db.get up:{id}; db." + operation +
                                       " doc:{id} {result}; db.delete up:{id}'");
   };
-  EXPECT_TRUE(program::has(doubt("put"), "finds nothing there"));
+  EXPECT_TRUE(program::has(doubt("put"), "stores nothing over the copy"));
   EXPECT_EQ(doubt("create"), "none");
 }
 
@@ -254,7 +254,7 @@ TEST(MessageOfATimer, ComesAgainLikeAnyOther) {
   EXPECT_TRUE(
       program::has(doubt("out.create seen:{key} 1; out.put sent:{key} 1"), "before its work"));
   EXPECT_TRUE(program::has(doubt("db.get {key}; out.put {key} {result}; db.delete {key}"),
-                           "finds nothing there"));
+                           "stores nothing over the copy"));
 }
 
 TEST(SecondAttempt, CanBeThatOfAnotherNodeWithTheSameTimer) {
@@ -262,7 +262,7 @@ TEST(SecondAttempt, CanBeThatOfAnotherNodeWithTheSameTimer) {
     return first_doubt("on.log = 'db.append buf {id}', on.every-5s = 'db.get buf; db.put " + batch +
                        " {result}; db.txn expect buf {result} put buf -'");
   };
-  EXPECT_TRUE(program::has(doubt("batch:{tick}"), "finds nothing there"));
+  EXPECT_TRUE(program::has(doubt("batch:{tick}"), "stores nothing over the copy"));
   EXPECT_EQ(doubt("batch:{id}"), "none");
 }
 
