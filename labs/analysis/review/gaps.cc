@@ -214,6 +214,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (std::string gap = gap_in_shares(design.system); !gap.empty()) return gap;
   if (topic == Topic::budget && load.failures.requests.failed_share() >= 0.1)
     return "But failed requests cause less traffic. Make it hold the load first.";
+  if (!diagnose_data(design).empty())
+    return "But that was with disks of any size. Make the data fit first.";
   if (topic == Topic::budget) return gap_in_cost(design, load);
   if (topic == Topic::latency && !(load.point.holds && examination.usual().point.holds))
     return "But that may not last, since it does not hold the load. Fix that first.";
@@ -223,8 +225,6 @@ std::string gap_under_load(Examination& examination, Topic topic) {
       (load.failures.requests.failed > 4 || load.failures.are_too_many()))
     return "But " + load.failures.clause() +
            ", which is too close to 1 % to tell. Open the run to see why.";
-  if (!diagnose_data(design).empty())
-    return "But that was with disks of any size. Make the data fit first.";
   if (std::string gap = gap_in_time(horizon_of(load.system), design.assumptions); !gap.empty())
     return gap;
   if (const Period quota = quota_period(load.system); !time_for_quotas(load.system, required))
