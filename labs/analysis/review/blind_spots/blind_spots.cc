@@ -517,6 +517,7 @@ std::vector<BlindSpot> durability_blind_spots(const world::System& system) {
   for (const DataUse& use : trace_data(system))
     if (const auto buffered = loss_in_buffers(use)) spots.push_back(*buffered);
   std::ranges::move(gaps_in_kept_writes(system), std::back_inserter(spots));
+  if (const auto spot = unusual_key(system, {})) spots.push_back(*spot);
   for (const DataUse& use : uses) {
     if (!use.writes()) continue;
     if (const auto spot = doubt_about_write(uses, use)) spots.push_back(*spot);

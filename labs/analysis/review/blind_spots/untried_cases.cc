@@ -55,7 +55,9 @@ std::optional<BlindSpot> unusual_key(const world::System& system,
           return spot_at(use,
                          "uses " + wording::group(real) +
                              ", and the review cannot follow the steps or rules that name it",
-                         "Name it only as `{key}`, and end a rule's prefix before it.");
+                         rules.empty()
+                             ? "Name it only as `{key}`."
+                             : "Name it only as `{key}`, and end a rule's prefix before it.");
   return std::nullopt;
 }
 

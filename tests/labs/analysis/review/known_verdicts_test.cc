@@ -432,6 +432,8 @@ const KnownDesign kKnownDesigns[] = {
     {"mail-provider-has-a-limit", "", "chance may bring"},
     {"two-messages-for-one-lock", "", "for one key"},
     {"conflict-delays-a-message", "", "for one key"},
+    {"timer-names-the-hot-key", "", "cannot follow"},
+    {"check-between-get-and-put", "load", "extends the value"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
