@@ -204,26 +204,28 @@ Gap gap_in_copy(const Lineage& lineage, const DataUse& step) {
 }
 
 std::vector<BlindSpot> gaps_in_kept_writes(const world::System& system) {
-  const Lineage lineage(system);
   std::vector<BlindSpot> gaps;
-  for (const auto find : {gap_in_conditions, gap_in_move, gap_in_overwrite, gap_in_copy})
-    for (const DataUse* const step : lineage.all(is_lasting_effect))
-      if (const auto gap = find(lineage, *step)) gaps.push_back(*gap);
+  for (const Lineage& lineage : Lineage::variants(system))
+    for (const auto find : {gap_in_conditions, gap_in_move, gap_in_overwrite, gap_in_copy})
+      for (const DataUse* const step : lineage.all(is_lasting_effect))
+        if (const auto gap = find(lineage, *step)) gaps.push_back(*gap);
   return gaps;
 }
 
 std::optional<BlindSpot> visible_overwrite(const world::System& system, Consistency required) {
-  const Lineage lineage(system);
-  for (const DataUse* const step : lineage.all(is_lasting_effect)) {
-    const auto shows_it = [&](const DataUse& read) { return read.is_answer && read.meets(*step); };
-    if (!step->writes() || std::ranges::none_of(lineage.uses(), shows_it)) continue;
-    // No later message comes to correct such a copy.
-    if (step->is_sent_as_message() && lineage.may_get_fallback(*step, &DataUse::value))
-      return takes_fallback(*step);
-    if (required == Consistency::eventual) continue;
-    for (const auto find : {gap_in_move, gap_in_overwrite, gap_in_copy})
-      if (auto gap = find(lineage, *step)) return gap;
-  }
+  for (const Lineage& lineage : Lineage::variants(system))
+    for (const DataUse* const step : lineage.all(is_lasting_effect)) {
+      const auto shows_it = [&](const DataUse& read) {
+        return read.is_answer && read.meets(*step);
+      };
+      if (!step->writes() || std::ranges::none_of(lineage.uses(), shows_it)) continue;
+      // No later message comes to correct such a copy.
+      if (step->is_sent_as_message() && lineage.may_get_fallback(*step, &DataUse::value))
+        return takes_fallback(*step);
+      if (required == Consistency::eventual) continue;
+      for (const auto find : {gap_in_move, gap_in_overwrite, gap_in_copy})
+        if (auto gap = find(lineage, *step)) return gap;
+    }
   return std::nullopt;
 }
 

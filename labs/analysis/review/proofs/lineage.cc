@@ -25,6 +25,21 @@ Lineage::Lineage(const world::System& system)
       use.key = strings::replace_all(use.key, "{item}", scan->key + "{item}");
 }
 
+std::vector<Lineage> Lineage::variants(const world::System& system) {
+  std::vector<Lineage> all{Lineage(system)};
+  for (std::size_t index = 0;; ++index) {
+    Lineage next = all.front();
+    bool differs = false;
+    for (DataUse& use : next.uses_) {
+      if (index >= use.other_sources.size()) continue;
+      use.take_other_source(index);
+      differs = true;
+    }
+    if (!differs) return all;
+    all.push_back(std::move(next));
+  }
+}
+
 Steps Lineage::writes_to(const DataUse& use) const {
   return all([&](const DataUse& write) { return write.writes() && write.meets(use); });
 }

@@ -10,6 +10,8 @@ using Steps = std::vector<const DataUse*>;
 class Lineage {
  public:
   explicit Lineage(const world::System& system);
+  // One for each read that a `{result}` may come from. A proof must hold in all of them.
+  static std::vector<Lineage> variants(const world::System& system);
 
   const world::System& system() const { return system_; }
   // With every undo. A key that a scan has returned has the prefix of that scan.

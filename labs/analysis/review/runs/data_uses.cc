@@ -163,6 +163,7 @@ class DataTracer {
   struct Flow : DataUse {
     std::string result{};
     std::optional<std::size_t> value_source{};  // The read that the received value comes from.
+    std::vector<std::size_t> other_value_sources{};
     DataUses locks{};
     bool is_of_feed = false;  // It has come through a change feed.
 
@@ -182,6 +183,19 @@ class DataTracer {
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
           bindings[static_cast<std::size_t>(sender)] = "0";
       return handlers::substitute(text, bindings);
+    }
+
+    // Call it before `result` is replaced.
+    void note_new_result(bool is_certain) {
+      if (is_certain) other_sources.clear();
+      else if (result == "{result}") other_sources.insert(other_sources.begin(), *source);
+    }
+
+    // The actions of one step all get the result of the step before.
+    void take_result_of(const Flow& earlier) {
+      std::tie(result, source, other_sources, counter, may_have_fallback) =
+          std::tie(earlier.result, earlier.source, earlier.other_sources, earlier.counter,
+                   earlier.may_have_fallback);
     }
 
     // A caller may have passed its own result on, as the key or the value.
@@ -245,12 +259,15 @@ class DataTracer {
     flow.note_test(flow.action);
     flow.result.clear();
     flow.value_source = flow.source;
-    for (std::size_t step = 0; step < visit.handler.size(); ++step)
+    flow.other_value_sources = std::exchange(flow.other_sources, {});
+    for (std::size_t step = 0; step < visit.handler.size(); ++step) {
+      const Flow at_start = flow;
       for (const handlers::Action& action : visit.handler[step]) {
         ++flow.step.position;
-        if (!action.is_work()) take_action(visit, step, action, flow);
-        if (action.undo) take_undo(visit, step, *action.undo, flow);
+        if (!action.is_work()) take_action(visit, step, action, at_start, flow);
+        if (action.undo) take_undo(visit, step, *action.undo, at_start, flow);
       }
+    }
     if (visit.handler.empty()) forward(visit, flow);
     return flow;
   }
@@ -278,9 +295,10 @@ class DataTracer {
   }
 
   void take_action(const CallGraph::Visit& visit, std::size_t step, const handlers::Action& action,
-                   Flow& flow, bool is_undo = false) {
+                   const Flow& at_start, Flow& flow, bool is_undo = false) {
     for (const std::string& key : checked_keys(action)) flow.guards.push_back(flow.resolve(key));
     Flow before = flow;
+    before.take_result_of(at_start);
     const world::Group* const callee = system_.find(action.group);
     before.path.push_back(
         {.id = ++hops_,
@@ -319,7 +337,12 @@ class DataTracer {
           operation.expected ? std::optional(before.resolve(*operation.expected)) : std::nullopt;
       own.required = operation.required;
       if (mentions(own.value, "{result}") && !action.uses_result() && !action.each)
-        own.source = before.value_source;
+        std::tie(own.source, own.other_sources) =
+            std::tie(before.value_source, before.other_value_sources);
+      prefer_own_value(own);
+      if (own.reads() || own.function == Function::add)
+        flow.note_new_result(!action.is_conditional() && !own.is_in_transaction() &&
+                             own.function != Function::find);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function == Function::add)
         std::tie(flow.result, flow.counter) = std::pair(kNewNumber, uses_.size());
@@ -340,6 +363,16 @@ class DataTracer {
     }
   }
 
+  // Of all that a put may build on, its own old value matters most: it grows, and can be out of date.
+  void prefer_own_value(DataUse& write) const {
+    if (write.function != Function::put || write.value == "{result}" ||
+        !write.action.uses_result() || !mentions(write.value, "{") ||
+        (mentions(write.value, "{result}") && write.source && uses_[*write.source].meets(write)))
+      return;
+    for (std::size_t i = 0; i < write.other_sources.size(); ++i)
+      if (uses_[write.other_sources[i]].meets(write)) return write.take_other_source(i);
+  }
+
   // Two locks of one step are granted in either order.
   void take_lock(const DataUse& lock, Flow& flow) {
     for (const DataUse& held : flow.locks) {
@@ -355,7 +388,7 @@ class DataTracer {
 
   // It runs as often as a later step has failed. A delete or a count only takes back what was there.
   void take_undo(const CallGraph::Visit& visit, std::size_t step, const handlers::Invocation& undo,
-                 Flow flow) {
+                 const Flow& at_start, Flow flow) {
     ActionId next = flow.step, end = flow.step;
     ++next.position;
     for (const handlers::ParallelActions& actions : visit.handler) end.position += actions.size();
@@ -363,7 +396,7 @@ class DataTracer {
     if (traffic_ == Traffic::with_undos ||
         (flow.rate > 0 && undo.operation != name_of(Function::del) &&
          undo.operation != name_of(Function::add)))
-      take_action(visit, step, {undo}, flow, /*is_undo=*/true);
+      take_action(visit, step, {undo}, at_start, flow, /*is_undo=*/true);
   }
 
   void make_call(const CallGraph::Call& call, Flow sent, Flow& caller) {
@@ -377,9 +410,13 @@ class DataTracer {
       uses_[traced - 1].returns = answer.source;
     if (!call.action.is_conditional()) caller.guards = answer.guards;
     caller.may_have_fallback |= answer.may_have_fallback;
-    if (!answer.result.empty())
-      std::tie(caller.result, caller.source, caller.counter) =
-          std::tie(answer.result, answer.source, answer.counter);
+    if (answer.result.empty()) return;
+    if (sent.function == Function::call)
+      caller.note_new_result(answer.result == kNewNumber && !uses_[*answer.counter].is_conditional);
+    caller.other_sources.insert(caller.other_sources.begin(), answer.other_sources.begin(),
+                                answer.other_sources.end());
+    std::tie(caller.result, caller.source, caller.counter) =
+        std::tie(answer.result, answer.source, answer.counter);
   }
 
   double frequency_of(const handlers::Action& action, const ActionId& step) const {
@@ -456,6 +493,15 @@ bool DataUse::arrives_in_order() const {
     return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
            !hop.callee->kind->descriptor.keeps_order;
   });
+}
+
+void DataUse::take_other_source(std::size_t index) {
+  const std::size_t other = other_sources[index];
+  if (tested && (tested == source || tested == counter)) tested = other;
+  if (source) other_sources[index] = *source;
+  source = other;
+  if (action.uses_result() && !mentions(value, kIdOfChange))
+    value = strings::replace_all(value, kNewNumber, "{result}");
 }
 
 bool DataUse::stores_count() const {

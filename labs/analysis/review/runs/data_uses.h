@@ -54,9 +54,12 @@ struct DataUse {
   std::string key{}, value{};  // Their placeholders are those of the origin.
   std::string
       shard_key{};  // That has chosen the shard of the service. Empty if every shard is called.
-  std::string cell_key{};                // That a router on its way has hashed to choose the cell.
-  std::vector<Hop> path{};               // Its own is the last.
-  std::optional<std::size_t> source{};   // The index of the read that `{result}` comes from.
+  std::string cell_key{};               // That a router on its way has hashed to choose the cell.
+  std::vector<Hop> path{};              // Its own is the last.
+  std::optional<std::size_t> source{};  // The index of the read that `{result}` comes from.
+  // Earlier reads that it may come from instead, the latest first. A step that is skipped leaves the
+  // result as it was, and so does an empty answer of an endpoint or a transaction.
+  std::vector<std::size_t> other_sources{};
   std::optional<std::size_t> counter{};  // And that of the add that kNewNumber comes from.
   // The read or the add whose result its own condition tests, or whose words `each` goes through.
   std::optional<std::size_t> tested{};
@@ -98,6 +101,8 @@ struct DataUse {
   bool is_marked() const { return !mark.empty(); }
   bool is_guarded() const { return !guards.empty(); }
   bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }
+  // As if `{result}` came from that one of `other_sources`, which changes places with `source`.
+  void take_other_source(std::size_t index);
   bool stores_count() const;     // It overwrites a key with what an unchecked counter has returned.
   bool has_new_keys() const;     // Time and again, without end.
   bool has_private_key() const;  // No other request has the same. All share that of a second.

@@ -232,6 +232,28 @@ TEST(SecondAttempt, MustNotCopyWhatTheFirstHasDeleted) {
   EXPECT_EQ(doubt("create"), "none");
 }
 
+TEST(Result, MayOutlastAStepThatReturnsNothing) {
+  const auto doubt = [](const std::string& steps) {
+    return first_doubt("on.save = 'db.put draft:{key} {value}', on.go = '" + steps + "'",
+                       "{ name = 'fraud', kind = 'service', on.check = 'db.get blocked:{key}' }, " +
+                           std::string(kOneStore));
+  };
+  for (const std::string between :
+       {"fraud.check;", "db.get starter unless {result}=+*;", "db.txn get flag;",
+        "db.add visits when {value}=new;", "db.get price &", "fraud.check; db.txn get flag;"}) {
+    EXPECT_TRUE(
+        program::has(doubt("db.get cart:{key}; " + between + " db.put cart:{key} {result}+{value}"),
+                     "writes back"))
+        << between;
+    EXPECT_TRUE(program::has(doubt("db.get draft:{key}; " + between +
+                                   " db.create sent:{id} {result}; db.delete draft:{key}"),
+                             "since it made the copy"))
+        << between;
+  }
+  EXPECT_EQ(doubt("db.get cart:{key}; db.get price; db.put cart:{key} {result}+{value}"), "none");
+  EXPECT_EQ(doubt("db.get user:{key}; fraud.check; db.put order:{id} {result}"), "none");
+}
+
 TEST(TwoTopics, OfALogHaveNoOrderBetweenThem) {
   const std::string save = "on.'log.saved' = 'db.put {key} {value}'";
   EXPECT_EQ(
