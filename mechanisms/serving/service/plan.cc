@@ -366,7 +366,8 @@ std::string add_plan(const std::string& name, const std::string& text,
                      std::span<const core::Connection> connections, Plans& plans) {
   const auto trigger = handlers::parse_trigger(name);
   if (!trigger)
-    return "name an endpoint (`checkout`), a topic (`events.placed`) or a period (`every-5s`)";
+    return "name an endpoint (`checkout`), a topic (`events.placed`) or a period of up to a day "
+           "(`every-5s`)";
   handlers::Handler handler;
   Plan plan{.trigger = *trigger};
   std::string error = handlers::parse_handler(text, handler);
