@@ -47,7 +47,8 @@ Judgment judge_load(Examination& examination) {
   }
   if (Causes full = diagnose_growth(examination.design(), examination.usual()); !full.empty()) {
     full.front().weakness.run = point.load_run;
-    return missed_for(full, "the data outgrows it", 1);
+    const bool is_quota = full.front().weakness.type == Weakness::Type::errors;
+    return missed_for(full, is_quota ? "a limit is used up" : "the data outgrows it", 1);
   }
   for (const Soak& soak : examination.soaks())
     if (!soak.load.point.holds)

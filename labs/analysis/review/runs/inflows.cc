@@ -288,6 +288,18 @@ void subtract_initial_count(Inflow& inflow) {
   inflow.quota = std::max(0.0, inflow.quota - used / write.amount());
 }
 
+// Other steps may spell its counter differently, as `used:1` beside `used:{tenant}`. Each of its keys is taken
+// to be the one that they add to.
+void add_other_spellings(const Inflows& all, Inflow& counters) {
+  const DataUse& own = counters.write;
+  if (counters.quota == kCountless || own.has_new_keys()) return;
+  for (const Inflow& other : all)
+    if (other.write.function == Function::add && other.write.key != own.key &&
+        other.write.meets(own) && !other.write.has_new_keys())
+      counters.rate +=
+          other.gross_rate / other.keys * counters.keys * other.write.amount() / own.amount();
+}
+
 // A copy is as large as its original has become after a week of the `originals`.
 Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double key_share) {
   Inflows inflows;
@@ -319,6 +331,8 @@ Inflows collect_inflows(const DataUses& uses, const Inflows& originals, double k
     same->quota = std::min(same->quota, weight * own.quota);
     same->keys = std::max(same->keys, own.keys);
   }
+  for (Inflow& inflow : inflows) inflow.gross_rate = inflow.rate;
+  for (Inflow& inflow : inflows) add_other_spellings(inflows, inflow);
   for (Inflow& inflow : inflows) inflow.gross_rate = inflow.rate;
   for (Inflow& inflow : inflows) {
     for (const DataUse& use : uses) subtract_clearing(uses, inflows, use, inflow);

@@ -434,6 +434,7 @@ const KnownDesign kKnownDesigns[] = {
     {"conflict-delays-a-message", "", "for one key"},
     {"timer-names-the-hot-key", "", "cannot follow"},
     {"check-between-get-and-put", "load", "extends the value"},
+    {"quota-shared-with-a-job", "load", "is used up after"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
