@@ -15,6 +15,7 @@
 #include "labs/analysis/review/premises.h"
 #include "labs/analysis/review/proofs/kept_writes.h"
 #include "labs/analysis/review/proofs/rule_proof.h"
+#include "labs/analysis/review/proofs/views.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/survival.h"

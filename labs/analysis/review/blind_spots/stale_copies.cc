@@ -3,6 +3,7 @@
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/histories/ledger.h"
+#include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -39,30 +40,8 @@ bool renews(const DataUse& write, const DataUse& copy) {
   return write.writes() && write.function != core::Function::create && write.meets(copy);
 }
 
-// A timer has no key of its own, and a scan gives it only the first ones, unless it deletes them.
-bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
-                const DataUse& copy) {
-  if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy))
-    return false;
-  if (write.source && mentions(write.key, "{item}")) {
-    const DataUse& list = uses[*write.source];
-    const DataUse& listed = list.meets(copy) ? copy : original;
-    if (!list.meets(listed) || list.leaves_out(listed)) return false;
-    if (write.function == core::Function::del && &listed == &copy) return true;
-  }
-  return variants_of(write.key, *write.origin) >= variants_of(copy.key, *copy.origin);
-}
-
-// Some answer comes from it, other than one that has just made it.
-bool is_served_later(const DataUses& uses, const DataUse& copy) {
-  return std::ranges::any_of(uses, [&](const DataUse& read) {
-    return read.is_answer && read.meets(copy) &&
-           (read.request != copy.request || &read < &copy || copy.is_conditional ||
-            !renews(copy, copy));
-  });
-}
-
-bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse& copy) {
+bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse& original,
+                      const DataUse& copy) {
   // A row that is only created never changes, but a value may be built while that row is still absent.
   const bool follows_creation = std::any_of(uses.data(), &copy, [&](const DataUse& write) {
     return write.request == copy.request && sets_value(write.function) && write.meets(change);
@@ -73,7 +52,8 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   // One request may read the original just before another changes it, and store the copy just after.
   if (change.request != copy.request && mentions(copy.value, "{result}")) return true;
   return std::ranges::none_of(uses, [&](const DataUse& write) {
-    return write.request == change.request && renews(write, copy);
+    return write.request == change.request && renews(write, copy) &&
+           (!follows_from(original.key, copy.key) || follows_from(change.key, write.key));
   });
 }
 
@@ -88,34 +68,6 @@ bool reads_changing_key(const DataUses& uses, const DataUse& read) {
   return read.reads() && read.store != nullptr &&
          std::ranges::any_of(
              uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
-}
-
-// A step that changes the row which that view follows, and whose request leaves the view alone.
-const DataUse* silent_change(const DataUses& uses, const DataUse& view) {
-  const auto is_original = [&](const DataUse& row) {
-    return row.request == view.request && row.timing == DataUse::Timing::awaited && row.writes() &&
-           !row.is_volatile() && !row.action.limit && !row.has_private_key() &&
-           mentions(row.key, "{key}");
-  };
-  const auto is_silent = [&](const DataUse& change) {
-    return std::ranges::none_of(uses, [&](const DataUse& write) {
-      return write.request == change.request && write.writes() && write.meets(view);
-    });
-  };
-  for (const DataUse& row : uses)
-    for (const DataUse& change : uses)
-      if (is_original(row) && change.writes() && change.meets(row) && is_silent(change))
-        return &change;
-  return nullptr;
-}
-
-// Two topics have no order between them, even in a log.
-bool can_be_overtaken(const DataUses& uses, const DataUse& view) {
-  return std::ranges::any_of(uses, [&](const DataUse& other) {
-    return other.writes() && other.meets(view) && other.function != view.function &&
-           other.timing == DataUse::Timing::message &&
-           (other.step.handler != view.step.handler || !view.arrives_in_order());
-  });
 }
 
 // A time that is counted back from now moves on, so such reads converge.
@@ -209,6 +161,28 @@ std::optional<BlindSpot> relaxation_of(const world::System& system, const DataUs
 
 }  // namespace
 
+// A timer has no key of its own, and a scan gives it only the first ones, unless it deletes them.
+bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
+                const DataUse& copy) {
+  if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy))
+    return false;
+  if (write.source && mentions(write.key, "{item}")) {
+    const DataUse& list = uses[*write.source];
+    const DataUse& listed = list.meets(copy) ? copy : original;
+    if (!list.meets(listed) || list.leaves_out(listed)) return false;
+    if (write.function == core::Function::del && &listed == &copy) return true;
+  }
+  return variants_of(write.key, *write.origin) >= variants_of(copy.key, *copy.origin);
+}
+
+bool is_served_later(const DataUses& uses, const DataUse& copy) {
+  return std::ranges::any_of(uses, [&](const DataUse& read) {
+    return read.is_answer && read.meets(copy) &&
+           (read.request != copy.request || &read < &copy || copy.is_conditional ||
+            !renews(copy, copy));
+  });
+}
+
 bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& read) {
   const world::Group& store = *read.store;
   if (read.is_cached || read.is_volatile() || !read.action.via.empty()) return false;
@@ -234,35 +208,14 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
     };
     if (required == Consistency::eventual && std::ranges::any_of(uses, repairs)) continue;
     for (const DataUse& change : uses)
-      if (change.writes() && change.meets(*original) && can_leave_behind(uses, change, copy))
+      if (change.writes() && change.meets(*original) &&
+          can_leave_behind(uses, change, *original, copy))
         return spot_at(copy,
                        "keeps a copy in " + wording::group(copy.key) +
                            ", which may stay as it is after " +
                            describe_action(change.step, change.action),
                        "Write the copy only in the transactions that change its original, or read "
                        "the original.");
-  }
-  return std::nullopt;
-}
-
-std::optional<BlindSpot> diverging_view(const world::System& system, Consistency) {
-  const DataUses uses = trace_data(system);
-  for (const DataUse& view : uses) {
-    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
-    if (view.timing != DataUse::Timing::message || !view.writes() || view.is_volatile() ||
-        view.has_private_key() || !mentions(view.key, "{key}") || !is_served_later(uses, view) ||
-        std::ranges::any_of(uses, repairs))
-      continue;
-    if (const DataUse* const change = silent_change(uses, view))
-      return spot_at(view,
-                     "leaves " + wording::group(view.key) + " as it is after " +
-                         describe_action(change->step, change->action),
-                     "Publish that change too.");
-    if (can_be_overtaken(uses, view))
-      return spot_at(
-          view,
-          "ends up with a wrong " + wording::group(view.key) + " if messages come out of order",
-          "Send all its changes through one topic of a log.");
   }
   return std::nullopt;
 }

@@ -8,12 +8,14 @@ namespace review {
 // It sees each write that was confirmed before it, without the help of a session.
 bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& read);
 
+// Whether that step of a timer writes every key of the copy anew.
+bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
+                const DataUse& copy);
+// Some answer comes from it, other than one that has just made it.
+bool is_served_later(const DataUses& uses, const DataUse& copy);
+
 // For a copy that a request makes, and that some write of its original can leave behind.
 std::optional<BlindSpot> stale_copy(const world::System& system, Consistency required);
-
-// The checkers pair a view with its original only if it is a plain copy of a user's value. Any other
-// converges only if each change of the original reaches it, and in order.
-std::optional<BlindSpot> diverging_view(const world::System& system, Consistency required);
 
 // An invalidation can be lost, or go to a node that is not asked next. The old value then stays until it expires.
 std::optional<BlindSpot> stale_cache(const world::System& system, Consistency required);

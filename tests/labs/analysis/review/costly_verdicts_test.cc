@@ -35,7 +35,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"refused-signups-count", "load", "requests that it refuses"},
     {"undone-booking-is-seen", "", "may still be undone"},
     {"subscriber-joins-late", "rules", "It took no fault"},
-    {"suspension-is-not-published", "", "Publish that change too"},
+    {"suspension-is-not-published", "", "Publish each such change"},
     {"cart-changes-on-two-topics", "", "come out of order"},
     {"retries-run-out-by-chance", "", "may use up all of its own"},
     {"charge-is-unlucky-five-times", "", "may use up all of its own"},

@@ -4,6 +4,7 @@
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/proofs/kept_writes.h"
+#include "labs/analysis/review/proofs/views.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -252,6 +253,49 @@ TEST(Result, MayOutlastAStepThatReturnsNothing) {
   }
   EXPECT_EQ(doubt("db.get cart:{key}; db.get price; db.put cart:{key} {result}+{value}"), "none");
   EXPECT_EQ(doubt("db.get user:{key}; fraud.check; db.put order:{id} {result}"), "none");
+}
+
+TEST(View, MustGetEachChangeOfItsRow) {
+  const auto doubt = [](const std::string& handlers, const std::string& subscriber) {
+    const std::string groups =
+        "{ name = 'log', kind = 'broker' }, { name = 'view', kind = 'database' }, "
+        "{ name = 'w', kind = 'service', " +
+        subscriber + " }, " + kOneStore;
+    const auto spot = diverging_view(
+        small_design(
+            "",
+            api(handlers + ", on.show = 'view.get {key}', on.own = 'view.get k{user}'") + groups,
+            {})
+            .system,
+        Consistency::eventual);
+    return spot ? spot->clause : "none";
+  };
+  const std::string copy = "on.'log.changed' = 'view.put {key} {value}'";
+  for (const std::string key : {"{key}", "k{user}", "k1"}) {
+    const auto sets = [&](const std::string& value) {
+      return "db.put " + key + " " + value + "; log.publish changed " + key + " " + value +
+             " via outbox";
+    };
+    const std::string on = "on.enable = '" + sets("on") + "', ";
+    EXPECT_EQ(doubt(on + "on.disable = '" + sets("off") + "'", copy), "none") << key;
+    for (const std::string& silent :
+         {"on.disable = 'db.put " + key + " off'", std::string("on.every-1h = 'db.put k1 off'")})
+      EXPECT_TRUE(program::has(doubt(on + silent, copy), "as it is after")) << key << silent;
+  }
+  EXPECT_TRUE(program::has(doubt("on.hand = 'db.txn put k{user} member put {key} admin; "
+                                 "log.publish changed {key} admin via outbox'",
+                                 copy),
+                           "as it is after"));
+  EXPECT_TRUE(program::has(
+      doubt("on.enable = 'log.publish enable', on.disable = 'log.publish disable'",
+            copy +
+                ", on.'log.enable' = 'db.put {key} on; log.publish changed {key} on via outbox', "
+                "on.'log.disable' = 'db.put {key} off'"),
+      "as it is after"));
+  const std::string save = "on.save = 'db.put; log.publish changed via outbox'",
+                    filtered = "on.'log.changed' = 'view.put {key} on when {value}=on";
+  EXPECT_TRUE(program::has(doubt(save, filtered + "'"), "as it is after"));
+  EXPECT_EQ(doubt(save, filtered + "; view.put {key} off unless {value}=on'"), "none");
 }
 
 TEST(TwoTopics, OfALogHaveNoOrderBetweenThem) {

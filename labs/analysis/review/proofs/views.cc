@@ -1,0 +1,114 @@
+#include "labs/analysis/review/proofs/views.h"
+
+#include <algorithm>
+
+#include "labs/analysis/review/blind_spots/stale_copies.h"
+#include "labs/analysis/review/proofs/lineage.h"
+#include "labs/analysis/review/wording.h"
+
+namespace review {
+namespace {
+
+using core::Function;
+
+bool is_shared_row(const DataUse& use) {
+  return !use.is_volatile() && !use.action.limit && !use.has_private_key();
+}
+
+// Otherwise the row only happens to be written on the way, as a counter of all orders is.
+bool is_reflected_in(const DataUse& row, const DataUse& view) {
+  if (row.value == view.value && row.function == view.function &&
+      (mentions(row.value, "{") || (row.function == Function::add && row.value != "1")))
+    return true;
+  if (!mentions(row.key, "{")) return !mentions(view.key, "{");
+  return follows_from(row.key, view.key + view.value) ||
+         (mentions(row.key, "{key}") && mentions(view.key, "{key}"));
+}
+
+// The rows that its request writes before the view's message, or in any case before the user's answer.
+Steps originals_of(const Lineage& lineage, const DataUse& view) {
+  return lineage.all([&](const DataUse& row) {
+    const bool comes_first =
+        row.timing == DataUse::Timing::awaited ||
+        (happens_before(row, view) && !std::ranges::all_of(own_hops(view, row), &Hop::is_awaited));
+    return row.request == view.request && row.writes() && comes_first && is_shared_row(row) &&
+           !is_undo(row) && !row.meets(view) && is_reflected_in(row, view);
+  });
+}
+
+// The conditions between a change and a write that it causes. Two that complement each other leave no gap.
+bool always_leads_to_one(const Lineage& lineage, const DataUse& change, const Steps& writes) {
+  std::set<std::string> when, unless;
+  for (const DataUse* const write : writes) {
+    Steps branches = lineage.way_to(*write);
+    std::erase_if(branches, [&](const DataUse* step) {
+      const auto is_shared = [&](const DataUse* own) {
+        return std::tie(own->action.when, own->action.unless) ==
+               std::tie(step->action.when, step->action.unless);
+      };
+      return !mentions(step->action.when + step->action.unless, "{value}") ||
+             std::ranges::any_of(lineage.way_to(change), is_shared);
+    });
+    if (branches.empty()) return true;
+    when.insert(branches.front()->action.when);
+    unless.insert(branches.front()->action.unless);
+  }
+  when.erase("");
+  return std::ranges::find_first_of(when, unless) != when.end();
+}
+
+// That a write can hit some key of the view is not enough. If that key is made of the row's, then the
+// write's must be made of the change's.
+bool reaches(const Lineage& lineage, const DataUse& change, const DataUse& row,
+             const DataUse& view) {
+  Steps writes = lineage.writes_to(view);
+  std::erase_if(writes, [&](const DataUse* write) {
+    return write->request != change.request ||
+           (follows_from(row.key, view.key) && !follows_from(change.key, write->key) &&
+            !mentions_any(write->key, {"{item}", "{result}"}));
+  });
+  const bool only_counts = view.function == Function::add || view.function == Function::append;
+  return only_counts ? !writes.empty() : always_leads_to_one(lineage, change, writes);
+}
+
+// Two topics have no order between them, even in a log.
+bool can_be_overtaken(const Lineage& lineage, const DataUse& view) {
+  return std::ranges::any_of(lineage.writes_to(view), [&](const DataUse* other) {
+    return other->function != view.function && other->timing != DataUse::Timing::awaited &&
+           other->is_sent_as_message() && !is_undo(*other) &&
+           (other->step.handler != view.step.handler || !view.arrives_in_order());
+  });
+}
+
+std::optional<BlindSpot> gap_in_view(const Lineage& lineage, const DataUse& view) {
+  for (const DataUse* const row : originals_of(lineage, view))
+    for (const DataUse* const change : lineage.writes_to(*row))
+      if (!is_undo(*change) && !reaches(lineage, *change, *row, view))
+        return spot_at(view,
+                       "may leave " + name_of_key(view) + " in " +
+                           wording::group(view.store->name) + " as it is after " +
+                           describe_action(change->step, change->action),
+                       "Publish each such change, and apply it whatever its value.");
+  if (!can_be_overtaken(lineage, view)) return std::nullopt;
+  return spot_at(view,
+                 "ends up with a wrong " + name_of_key(view) + " if messages come out of order",
+                 "Send all its changes through one topic of a log.");
+}
+
+}  // namespace
+
+std::optional<BlindSpot> diverging_view(const world::System& system, Consistency) {
+  const Lineage lineage(system);
+  const DataUses& uses = lineage.uses();
+  for (const DataUse& view : uses) {
+    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
+    if (view.timing == DataUse::Timing::awaited || !view.is_sent_as_message() || !view.writes() ||
+        is_undo(view) || !is_shared_row(view) || !is_served_later(uses, view) ||
+        std::ranges::any_of(uses, repairs))
+      continue;
+    if (auto gap = gap_in_view(lineage, view)) return gap;
+  }
+  return std::nullopt;
+}
+
+}  // namespace review
