@@ -53,8 +53,8 @@ void preload_stores(world::System& system) {
 void buy_machines(world::System& system) {
   system.machine = machine_to_buy(system.machine);
   for (world::Group& group : system.groups)
-    if (!is_users(group) && system.machine_of(group).cores == 0) {
-      const world::MachineSpec bought = machine_to_buy(system.machine_of(group));
+    if (const world::MachineSpec bought = machine_to_buy(system.machine_of(group));
+        !is_users(group) && bought.changes() != system.machine_of(group).changes()) {
       group.change_machine("size", core::text(bought.size));
       for (const auto& [name, value] : bought.changes()) group.change_machine(name, value);
     }

@@ -157,11 +157,16 @@ std::string key_of(const handlers::Action& action) {
 }
 
 MachineSpec machine_to_buy(const MachineSpec& machine) {
-  if (machine.cores > 0) return machine;
   core::SettingValues kept = machine.changes();
-  std::erase_if(
-      kept, [](const auto& change) { return change.first == "size" || change.first == "cores"; });
-  return MachineSpec{}.with(kept);
+  if (machine.size == MachineSize::ideal)
+    std::erase_if(kept, [](const auto& change) { return change.first == "size"; });
+  MachineSpec bought = MachineSpec{}.with(kept);
+  const MachineSpec usual = MachineSpec::of_size(bought.size);
+  if (bought.cores == 0) bought.cores = usual.cores;
+  for (const auto limit : {&MachineSpec::memory, &MachineSpec::disk, &MachineSpec::disk_bandwidth,
+                           &MachineSpec::network_bandwidth})
+    if (bought.*limit == 0) bought.*limit = usual.*limit;
+  return bought;
 }
 
 }  // namespace world

@@ -11,7 +11,8 @@ namespace world {
 
 using Nodes = std::vector<core::NodeId>;
 
-// Nobody can buy a machine without limits, so a review takes a medium one in its place.
+// Nobody can buy a machine without limits, so a review takes a medium one in its place, and for any
+// single limit that is missing, that of its size.
 MachineSpec machine_to_buy(const MachineSpec& machine);
 
 inline bool is_users(const Group& group) { return group.kind->descriptor.generates_load(); }
