@@ -27,10 +27,11 @@ bool is_read_again(const DataUses& uses, const DataUse& use) {
       uses, [&](const DataUse& other) { return other.reads() && other.meets(use); });
 }
 
-// The reads and writes of handlers. Their `source` is no longer valid.
+// The reads and writes of handlers. Of their indexes, only `source` stays valid.
 DataUses handlers_uses(const world::System& system) {
   const DataUses all = trace_data(system);
   DataUses uses;
+  std::vector<std::optional<std::size_t>> kept;  // For each of them all, its new index.
   for (const DataUse& use : all) {
     // Users who get and put see for themselves what the memory does.
     const bool has_data =
@@ -42,9 +43,13 @@ DataUses handlers_uses(const world::System& system) {
           setting_of(*use.service, std::string(handlers::kSettingPrefix) + use.step.handler)
               .empty())) &&
         !is_read_again(all, use);
-    if (use.step.position > 0 && (use.reads() || use.writes()) && has_data && !is_scratch)
-      uses.push_back(use);
+    const bool is_kept =
+        use.step.position > 0 && (use.reads() || use.writes()) && has_data && !is_scratch;
+    kept.push_back(is_kept ? std::optional(uses.size()) : std::nullopt);
+    if (is_kept) uses.push_back(use);
   }
+  for (DataUse& use : uses)
+    if (use.source) use.source = kept[*use.source];
   return uses;
 }
 

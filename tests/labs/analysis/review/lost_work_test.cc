@@ -255,6 +255,18 @@ TEST(Result, MayOutlastAStepThatReturnsNothing) {
   EXPECT_EQ(doubt("db.get user:{key}; fraud.check; db.put order:{id} {result}"), "none");
 }
 
+TEST(Sweep, IsFollowedBehindCallsAndMessages) {
+  const Design design = small_design(
+      "",
+      api("on.post = 'db.put post:{id}; log.publish a; log.publish b; log.publish c', on.all = "
+          "'db.scan post:', "
+          "on.every-1h = 'log.publish a; log.publish b; db.scan post:; db.delete {item} each'") +
+          "{ name = 'log', kind = 'broker' }, " + kOneStore,
+      {});
+  for (const BlindSpot& spot : consistency_blind_spots(design.system, Consistency::eventual))
+    EXPECT_FALSE(program::has(spot.clause, "only for the first keys"));
+}
+
 TEST(View, MustGetEachChangeOfItsRow) {
   const auto doubt = [](const std::string& handlers, const std::string& subscriber) {
     const std::string groups =
