@@ -37,11 +37,24 @@ std::set<std::string> unusual_keys_of(const world::Group& users) {
   return keys;
 }
 
+// `{key}{user}` is `k111` both for user 11 with k1 and for user 1 with k11. A key of the users begins with a letter.
+bool has_parts_that_run_together(const std::string& key) {
+  for (std::size_t end = 0; (end = key.find('}', end)) != key.npos;) {
+    end = key.find_first_not_of("0123456789", end + 1);
+    if (end != key.npos && key[end] == '{' && key.compare(end, 5, "{key}") != 0) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::optional<BlindSpot> unusual_key(const world::System& system,
                                      const std::vector<world::Rule>& rules) {
   const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses)
+    if (use.has_effect() && use.writes() && has_parts_that_run_together(use.key))
+      return spot_at(use, "can make the same " + wording::group(use.key) + " of different parts",
+                     "Put a `:` between them.");
   std::set<std::string> patterns;
   for (const DataUse& use : uses) patterns.insert(use.searches() ? use.key + "{item}" : use.key);
   for (const world::Rule& rule : rules)

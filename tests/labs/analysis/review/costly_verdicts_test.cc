@@ -9,6 +9,10 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"parts-of-a-key-run-together", "", "of different parts"},
+    {"receipt-outlives-its-order", "", "as it is after"},
+    {"state-of-an-order-goes-back", "", "brings back an old"},
+    {"cached-state-of-an-order", "", "keeps an old"},
     {"lock-only-just-holds", "latency", "is taken about"},
     {"time-for-two-turns-at-a-lock", "", ""},
     {"mail-provider-has-room", "", ""},
