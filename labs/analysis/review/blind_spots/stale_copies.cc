@@ -17,7 +17,7 @@ namespace {
 // The read that its value comes from, or an earlier write of the same value. Null if it is no copy.
 const DataUse* original_of(const DataUses& uses, const DataUse& write) {
   if (!sets_value(write.function) || write.is_volatile() || !write.store->kind->has_local_store ||
-      write.has_private_key() || write.timing != DataUse::Timing::awaited)
+      write.timing != DataUse::Timing::awaited)
     return nullptr;
   const bool is_filled_on_miss =
       write.is_conditional && std::any_of(uses.data(), &write, [&](const DataUse& read) {
@@ -60,7 +60,7 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
 bool overwrites_from_message(const DataUse& write) {
   return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
          write.function == core::Function::put && !write.is_volatile() &&
-         !write.has_private_key() && mentions(write.value, "{") &&
+         (write.is_rewritten || (!write.has_private_key() && mentions(write.value, "{"))) &&
          !(write.is_marked() && write.arrives_in_order());
 }
 
@@ -202,7 +202,9 @@ std::optional<BlindSpot> stale_copy(const world::System& system, Consistency req
   const DataUses uses = trace_data(system);
   for (const DataUse& copy : uses) {
     const DataUse* const original = original_of(uses, copy);
-    if (original == nullptr || !is_served_later(uses, copy)) continue;
+    if (original == nullptr || !is_served_later(uses, copy) ||
+        (copy.has_private_key() && !(original->has_private_key() && original->is_rewritten)))
+      continue;
     const auto repairs = [&](const DataUse& write) {
       return renews_all(uses, write, *original, copy);
     };
@@ -239,7 +241,7 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
          (read.store->kind->has_local_store && read.store->copies() == 1)))
       continue;
     const auto changes_it = [&](const DataUse& write) {
-      return write.writes() && write.meets(read) && !write.has_private_key() &&
+      return write.writes() && write.meets(read) && write.can_change() &&
              write.function != core::Function::create &&
              (is_cache(*cache) || required != Consistency::read_your_writes ||
               write.origin == read.origin);
@@ -339,6 +341,8 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
           write,
           "brings back an old " + wording::group(write.key) + " if a message comes late or again",
           "Read the original, or ask for eventual consistency.");
+    // The steps that follow a late one in its own row come again too.
+    if (write.has_private_key()) continue;
     const auto repairs = [&](const DataUse& other) {
       return renews_all(uses, other, write, write);
     };
@@ -362,7 +366,7 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
 const Hop* retry_that_overtakes(const world::System& system, const DataUses& uses,
                                 const DataUse& write) {
   using core::Function;
-  if (write.timing != DataUse::Timing::awaited || write.is_volatile() || write.has_private_key() ||
+  if (write.timing != DataUse::Timing::awaited || write.is_volatile() || !write.can_change() ||
       !write.store->kind->has_local_store || is_recognized(uses, write) || write.is_marked())
     return nullptr;
   const auto differs = [&](const DataUse& other) {

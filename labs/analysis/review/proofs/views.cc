@@ -11,8 +11,8 @@ namespace {
 
 using core::Function;
 
-bool is_shared_row(const DataUse& use) {
-  return !use.is_volatile() && !use.action.limit && !use.has_private_key();
+bool is_row(const DataUse& use) {
+  return use.writes() && !use.is_volatile() && !use.action.limit && !is_undo(use);
 }
 
 // Otherwise the row only happens to be written on the way, as a counter of all orders is.
@@ -31,8 +31,9 @@ Steps originals_of(const Lineage& lineage, const DataUse& view) {
     const bool comes_first =
         row.timing == DataUse::Timing::awaited ||
         (happens_before(row, view) && !std::ranges::all_of(own_hops(view, row), &Hop::is_awaited));
-    return row.request == view.request && row.writes() && comes_first && is_shared_row(row) &&
-           !is_undo(row) && !row.meets(view) && is_reflected_in(row, view);
+    return row.request == view.request && comes_first && is_row(row) && row.can_change() &&
+           !row.meets(view) && (row.has_private_key() || !view.has_private_key()) &&
+           is_reflected_in(row, view);
   });
 }
 
@@ -61,9 +62,13 @@ bool always_leads_to_one(const Lineage& lineage, const DataUse& change, const St
 // write's must be made of the change's.
 bool reaches(const Lineage& lineage, const DataUse& change, const DataUse& row,
              const DataUse& view) {
+  const auto is_sent_too_early = [&](const DataUse* step) {
+    return step->function == Function::send && row.precedes(*step) && step->precedes(change);
+  };
   Steps writes = lineage.writes_to(view);
   std::erase_if(writes, [&](const DataUse* write) {
     return write->request != change.request ||
+           (write == &view && std::ranges::any_of(lineage.way_to(view), is_sent_too_early)) ||
            (follows_from(row.key, view.key) && !follows_from(change.key, write->key) &&
             !mentions_any(write->key, {"{item}", "{result}"}));
   });
@@ -102,9 +107,8 @@ std::optional<BlindSpot> diverging_view(const world::System& system, Consistency
   const DataUses& uses = lineage.uses();
   for (const DataUse& view : uses) {
     const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
-    if (view.timing == DataUse::Timing::awaited || !view.is_sent_as_message() || !view.writes() ||
-        is_undo(view) || !is_shared_row(view) || !is_served_later(uses, view) ||
-        std::ranges::any_of(uses, repairs))
+    if (view.timing == DataUse::Timing::awaited || !view.is_sent_as_message() || !is_row(view) ||
+        !is_served_later(uses, view) || std::ranges::any_of(uses, repairs))
       continue;
     if (auto gap = gap_in_view(lineage, view)) return gap;
   }

@@ -1,4 +1,4 @@
-// A view is a shared key that a subscriber writes, because some row has changed. The checkers pair it with
+// A view is a key that a subscriber writes, because some row has changed. The checkers pair it with
 // that row only if it is a plain copy of a user's value. So it must follow from the handlers that it converges:
 // each change of the row reaches the view's key for that very row, and in order. Or else a timer renews it.
 #pragma once

@@ -69,7 +69,8 @@ struct DataUse {
 
   // The index of an append that a change feed has passed on, with the whole value of its key.
   std::optional<std::size_t> extension{};
-  bool is_answer = false;  // The user gets what it reads.
+  bool is_rewritten = false;  // Another step can give its key another value, or delete it.
+  bool is_answer = false;     // The user gets what it reads.
   // For a read in a transaction, which goes on only if it finds that value, or at least that number.
   std::optional<std::string> expected{}, required{};
 
@@ -106,6 +107,8 @@ struct DataUse {
   bool stores_count() const;     // It overwrites a key with what an unchecked counter has returned.
   bool has_new_keys() const;     // Time and again, without end.
   bool has_private_key() const;  // No other request has the same. All share that of a second.
+  // A row of one request may change too, as the state of an order does.
+  bool can_change() const { return is_rewritten || !has_private_key(); }
   // All requests for that key go to the same cell of its store.
   bool is_in_one_cell() const {
     return store->cells == 1 ||
