@@ -435,7 +435,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-names-the-hot-key", "", "cannot follow"},
     {"check-between-get-and-put", "load", "extends the value"},
     {"quota-shared-with-a-job", "load", "is used up after"},
-    {"machine-without-a-disk-limit", "load", "on a disk of"},
+    {"machine-without-a-disk-limit", "load budget", "on a disk of"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
