@@ -118,6 +118,12 @@ const Access* proof_of_staleness(const Accesses& accesses, const Access& read, P
   return proof;
 }
 
+// A checker lists the steps of an anomaly, and then draws its conclusion.
+std::string shorten_steps(const std::string& reason) {
+  const std::size_t end = std::min(reason.rfind(": "), reason.size());
+  return core::abbreviate(reason.substr(0, end), 200) + core::abbreviate(reason.substr(end), 160);
+}
+
 std::string describe_anomaly(const Accesses& accesses, const Access& read,
                              const check::Verdict& verdict, Promise promise) {
   if (promise == Promise::convergent)
@@ -132,8 +138,7 @@ std::string describe_anomaly(const Accesses& accesses, const Access& read,
   const Access* const proof =
       read.is_read() && read.is_ok() ? proof_of_staleness(accesses, read, promise) : nullptr;
   if (proof == nullptr)
-    return "The history is not " + core::text(promise) + ": " +
-           core::abbreviate(verdict.reason, 200) + ".";
+    return "The history is not " + core::text(promise) + ": " + shorten_steps(verdict.reason) + ".";
   return "A user read an old " + read.key +
          (read.cache.empty() ? "" : " from " + wording::group(read.cache)) + ", " +
          wording::time(read.ended - proof->ended) +
