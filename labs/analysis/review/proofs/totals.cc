@@ -189,16 +189,20 @@ bool adds_up(const std::vector<Contribution>& all, std::size_t request, const Am
   return total == wanted || (!by_store.empty() && std::ranges::all_of(by_store, has_whole_count));
 }
 
-std::optional<BlindSpot> find_loss_in_failover(const AtomicStep& step) {
-  const DataUse& use = step.use;
-  if (step.loss_on_the_way) return step.loss_on_the_way;
-  if (use.store == nullptr || use.store->copies() <= 1 || use.function == core::Function::send ||
-      guarantees(*use.store, core::Property::durable))
-    return std::nullopt;
-  return spot_at(use,
-                 "counts in " + wording::group(use.store->name) +
-                     ", which does not promise to keep a write in a failover",
-                 "Count in a store that agrees on each write.");
+// In that step, or in any that has caused it: a store on the way may hold its message in an outbox.
+std::optional<BlindSpot> find_loss_in_failover(const AtomicSteps& steps, const AtomicStep& last) {
+  for (const AtomicStep* step = &last; step != nullptr; step = direct_cause(steps, *step)) {
+    const DataUse& use = step->use;
+    if (step->loss_on_the_way) return step->loss_on_the_way;
+    if (use.store != nullptr && use.store->copies() > 1 && core::is_store_function(use.function) &&
+        !guarantees(*use.store, core::Property::durable))
+      return spot_at(use,
+                     (step == &last ? "counts in " : "relies on ") +
+                         wording::group(use.store->name) +
+                         ", which does not promise to keep a write in a failover",
+                     "Use a store that agrees on each write.");
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -224,7 +228,7 @@ std::optional<BlindSpot> gap_in_constant_sum(const AtomicSteps& steps, const wor
                    "Make both in one transaction, or publish the second `via outbox`.");
   // A transaction is lost as a whole. Of two steps, one can be lost alone.
   for (const Contribution& own : all)
-    if (auto gap = find_loss_in_failover(*own.step)) return gap;
+    if (auto gap = find_loss_in_failover(steps, *own.step)) return gap;
   return std::nullopt;
 }
 
@@ -251,8 +255,7 @@ std::optional<BlindSpot> gap_in_exactly_once(const AtomicSteps& steps, const wor
           "has steps for " + wording::group(rule.endpoint) + " that do not add up to " + amount,
           "Add that amount in one step.");
   for (const Contribution& own : all)
-    for (const AtomicStep* const step : {own.step, &first_cause(steps, *own.step)})
-      if (auto gap = find_loss_in_failover(*step)) return gap;
+    if (auto gap = find_loss_in_failover(steps, *own.step)) return gap;
   return std::nullopt;
 }
 

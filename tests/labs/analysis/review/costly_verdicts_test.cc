@@ -9,6 +9,9 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"optional-write-to-a-mirror", "", "reports success even if"},
+    {"outbox-in-the-middle", "", "relies on `odb`"},
+    {"cache-by-hand-fails-over", "consistency", "read an old"},
     {"parts-of-a-key-run-together", "", "of different parts"},
     {"receipt-outlives-its-order", "", "as it is after"},
     {"state-of-an-order-goes-back", "", "brings back an old"},
