@@ -485,6 +485,8 @@ std::vector<BlindSpot> doubts_behind_store(const world::System& system, const Da
                                            Consistency required) {
   for (const DataUse& use : uses) {
     if (const auto renewal = doubt_about_renewal(system, uses, use)) return {*renewal};
+    if (use.writes() && !use.is_volatile() && is_read_again(uses, use))
+      if (const auto skipped = doubt_about_write(uses, use)) return {*skipped};
     if (!use.reads() || use.is_volatile() || use.timing != Timing::awaited) continue;
     for (const DataUse& write : uses)
       if (write.writes() && write.timing != Timing::awaited && write.meets(use))

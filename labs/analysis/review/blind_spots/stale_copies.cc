@@ -70,6 +70,26 @@ bool reads_changing_key(const DataUses& uses, const DataUse& read) {
              uses, [&](const DataUse& write) { return write.writes() && write.meets(read); });
 }
 
+// The handler asks a cache itself, and then a store. Returns the read of that store if its key can change.
+const DataUse* read_behind_cache(const DataUses& uses, const DataUse& lookup) {
+  if (!lookup.reads() || !lookup.is_volatile() || lookup.store == nullptr ||
+      lookup.timing != DataUse::Timing::awaited)
+    return nullptr;
+  for (const DataUse& read : uses)
+    for (const DataUse& write : uses)
+      if (read.request == lookup.request && read.reads() && !read.is_volatile() && write.writes() &&
+          write.meets(read) && write.can_change() && write.function != core::Function::create)
+        return &read;
+  return nullptr;
+}
+
+BlindSpot old_value_in(const world::Group& cache, const DataUse& read) {
+  return {cache.name,
+          wording::group(cache.name) + " keeps an old " + wording::group(read.key) +
+              " if it misses an invalidation, or is filled from a copy that lags",
+          "Read it from the store, or ask for eventual consistency."};
+}
+
 // A time that is counted back from now moves on, so such reads converge.
 bool reads_the_past(const DataUse& read, Consistency required) {
   return read.as_of() && (required > Consistency::eventual || read.as_of() >= core::Duration{});
@@ -226,6 +246,8 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
   if (required == Consistency::eventual) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
+    if (const DataUse* const original = read_behind_cache(uses, read))
+      return old_value_in(*read.store, *original);
     const world::Group* const cache =
         read.action.via.empty() ? read.service : system.find(read.action.via);
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
@@ -246,11 +268,7 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
              (is_cache(*cache) || required != Consistency::read_your_writes ||
               write.origin == read.origin);
     };
-    if (std::ranges::any_of(uses, changes_it))
-      return BlindSpot{cache->name,
-                       wording::group(cache->name) + " keeps an old " + wording::group(read.key) +
-                           " if it misses an invalidation, or is filled from a copy that lags",
-                       "Read it from the store, or ask for eventual consistency."};
+    if (std::ranges::any_of(uses, changes_it)) return old_value_in(*cache, read);
   }
   return std::nullopt;
 }
