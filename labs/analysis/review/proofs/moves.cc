@@ -78,11 +78,23 @@ Gap rows_of_another_scan(const DataUse& step) {
                  "Delete only the rows of that scan.");
 }
 
+// No answer is confirmed. Of a list or a count, the user cannot have meant what others have added unseen.
+Gap gap_in_answer(const Lineage& lineage, const DataUse& read, const DataUse& step) {
+  const auto is_added = [&](const DataUse* write) {
+    return write->request != step.request && (write->extends() || write->function == Function::add);
+  };
+  if (!read.is_answer || read.expected || !clears(step) ||
+      std::ranges::none_of(lineage.victims_of(step), is_added))
+    return std::nullopt;
+  return spot_at(step, describe_overwrite(step) + " before the user has got all that it holds",
+                 "Give each entry a key of its own, and delete it in a request that confirms it.");
+}
+
 // Until its copy is confirmed, that value is only in the memory of one node.
 Gap gap_in_own_work(const Lineage& lineage, const DataUse& read, const DataUse& step) {
   Steps work = lineage.work_on(read);
   std::erase(work, &step);
-  if (work.empty()) return std::nullopt;
+  if (work.empty()) return gap_in_answer(lineage, read, step);
   const auto is_done = [&](const DataUse* copy) { return is_done_before(lineage, *copy, step); };
   if (!std::ranges::all_of(work, is_done))
     return spot_at(

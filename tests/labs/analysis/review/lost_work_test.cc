@@ -267,6 +267,19 @@ TEST(Sweep, IsFollowedBehindCallsAndMessages) {
     EXPECT_FALSE(program::has(spot.clause, "only for the first keys"));
 }
 
+TEST(Inbox, MustNotBeClearedByTheRequestThatReturnsIt) {
+  const std::string send = "on.send = 'db.append inbox:{key} {id},', ";
+  for (const std::string fetch :
+       {"db.get inbox:{key}; db.delete inbox:{key}", "db.txn get inbox:{key} put inbox:{key} -"})
+    EXPECT_TRUE(
+        program::has(first_doubt(send + "on.fetch = '" + fetch + "'"), "before the user has got"))
+        << fetch;
+  EXPECT_EQ(
+      first_doubt(send + "on.fetch = 'db.get inbox:{key}', on.clear = 'db.delete inbox:{key}'"),
+      "none");
+  EXPECT_EQ(first_doubt("on.save = 'db.put', on.remove = 'db.get; db.delete'"), "none");
+}
+
 TEST(View, MustGetEachChangeOfItsRow) {
   const auto doubt = [](const std::string& handlers, const std::string& subscriber) {
     const std::string groups =
