@@ -204,6 +204,15 @@ Cause diagnose_downtime(Examination& examination, const Trial& worst) {
   return cause;
 }
 
+// Every system that grows needs more room some day. Four weeks are too short to count on that.
+void add_shortage(const Shortage& shortage, Verdict& verdict) {
+  if (shortage.clause.empty()) return;
+  const std::string when = shortage.clause + " within " +
+                           std::to_string(std::lround(shortage.seconds / 86'400)) + " days";
+  if (shortage.seconds > 4 * kWeek) verdict.sentence += " Unless it is given more, " + when + ".";
+  else add_doubt(verdict, {"But " + when + ". Give it enough for four weeks."});
+}
+
 Judgment judge_availability(Examination& examination) {
   if (!examination.usual().point.holds) return judge_without_baseline(examination);
   const double required = *examination.design().requirements.availability;
@@ -240,7 +249,10 @@ Judgment judge_availability(Examination& examination) {
   if (status == Status::met && &examination.peak() != &examination.usual() &&
       examination.endless_peak() == nullptr)
     result.verdict.sentence += " Those faults strike at the usual load.";
-  if (status == Status::met) return result;
+  if (status == Status::met) {
+    add_shortage(first_shortage(examination.design(), examination.usual()), result.verdict);
+    return result;
+  }
   result.shortfall = 1 - figures.estimate;
   // The fewest causes without which there would be room to spare.
   double excess = (result.shortfall - 0.8 * (1 - required)) * kSecondsInYear;

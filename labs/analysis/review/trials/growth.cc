@@ -391,6 +391,24 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   return causes;
 }
 
+Shortage first_shortage(const Design& design, const LoadResult& usual) {
+  const world::System system = system_before_growth(design);
+  const Inflows inflows = inflows_with_peak(trace_data(system, usual.actions),
+                                            usual.key_skew.same_key_chance, design.requirements);
+  for (double time = kWeek; time <= 12 * kMonth; time += time < kMonth ? kWeek : kMonth) {
+    for (const Inflow& all : inflows)
+      if (const Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
+          hot.writes_after(time) > hot.quota)
+        return {"a `limit` of " + wording::group(hot.write.service->name) + " is used up", time};
+    for (const world::Group& group : system.groups)
+      if (const double room = free_bytes(system, group);
+          room > 0 && !is_log(group) && !is_cache(group) &&
+          bytes_per_node(group, inflows, time) > room)
+        return {wording::group(group.name) + " is full", time};
+  }
+  return {};
+}
+
 std::string gap_in_growth(const Design& design, const LoadResult& usual) {
   if (!diagnose_growth(design, usual).empty())
     return "But that is before the data has outgrown the system. Make it hold the load first.";

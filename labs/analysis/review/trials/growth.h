@@ -17,6 +17,12 @@ std::optional<double> age_limit(const world::Group& log);
 
 // One for each disk, memory, value or quota that is full within a week.
 Causes diagnose_growth(const Design& design, const LoadResult& usual);
+// What runs out first within a year, if anything does.
+struct Shortage {
+  std::string clause{};         // "`db` is full"
+  double seconds = kCountless;  // At the latest.
+};
+Shortage first_shortage(const Design& design, const LoadResult& usual);
 // Why growth may overturn what a run has shown, and what to do. Empty if it does not.
 std::string gap_in_growth(const Design& design, const LoadResult& usual);
 // The bytes of stored values that named endpoints return each second, once the stores have filled for a week.

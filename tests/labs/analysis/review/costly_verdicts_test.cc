@@ -9,6 +9,10 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"subscriber-before-a-poller", "", "for `render` and `cron`"},
+    {"earlier-subscriber-has-a-tail", "", "`enrich` is"},
+    {"limit-is-reached-on-day-twelve", "", "is used up within 14 days"},
+    {"disk-is-full-on-day-twelve", "", "is full within 14 days"},
     {"optional-write-to-a-mirror", "", "reports success even if"},
     {"outbox-in-the-middle", "", "relies on `odb`"},
     {"cache-by-hand-fails-over", "consistency", "read an old"},
