@@ -20,7 +20,10 @@ const LoadResult& run_with_longest_lag(Examination& examination, const std::stri
 core::Duration longest_lag(Examination& examination, const world::Group& subscriber) {
   const std::string name = strings::to_lower(subscriber.name);
   const check::Lags& lags = run_with_longest_lag(examination, name).lags;
-  return lags.contains(name) ? lags.at(name) : core::Duration{};
+  core::Duration longest = lags.contains(name) ? lags.at(name) : core::Duration{};
+  for (const Soak& soak : examination.soaks())
+    if (soak.rare_lags.contains(name)) longest = std::max(longest, soak.rare_lags.at(name));
+  return longest;
 }
 
 // The timer that sends it finds its work in rows that others write, and clears those or sends
@@ -83,24 +86,37 @@ struct Delay {
   core::Duration time{};
   std::vector<std::string> groups{};  // That add to it.
   bool is_unbounded = false;
+
+  void add(core::Duration more, const world::Group& group) {
+    time += more;
+    groups.push_back(wording::group(group.name));
+  }
 };
 
-// For the timer that takes this step, and for those that have moved its work there.
-Delay polling_delay(const world::System& system, const DataUses& uses, const DataUse& step,
-                    int timers_left = 4) {
+bool delivers(const Hop& hop) { return hop.caller->contract.offer.is_topic(); }
+
+// For the subscribers and buffers on the way to this step, for the timer that takes it, and for all that has
+// moved the timer's work there. The step itself is left out.
+Delay delay_before(Examination& examination, const DataUses& uses, const DataUse& step,
+                   int timers_left = 4) {
   Delay delay;
-  if (timers_left == 0 || !is_polled(uses, step)) return delay;
-  for (const DataUse& read : uses)
-    for (const DataUse& write : uses)
-      if (read.reads() && read.precedes(step) && write.request != step.request && write.writes() &&
-          write.function != core::Function::del && write.meets(read))
-        if (Delay earlier = polling_delay(system, uses, write, timers_left - 1);
-            earlier.time > delay.time)
-          delay = std::move(earlier);
-  delay.time += time_for_poll(system, step);
-  delay.is_unbounded |= std::ranges::any_of(
-      uses, [&](const DataUse& read) { return has_moving_range(read) && read.precedes(step); });
-  delay.groups.push_back(wording::group(step.origin->name));
+  if (timers_left > 0 && is_polled(uses, step)) {
+    for (const DataUse& read : uses)
+      for (const DataUse& write : uses)
+        if (read.reads() && read.precedes(step) && write.request != step.request &&
+            write.writes() && write.function != core::Function::del && write.meets(read))
+          if (Delay earlier = delay_before(examination, uses, write, timers_left - 1);
+              earlier.time > delay.time)
+            delay = std::move(earlier);
+    delay.add(time_for_poll(examination.design().system, step), *step.origin);
+    delay.is_unbounded |= std::ranges::any_of(
+        uses, [&](const DataUse& read) { return has_moving_range(read) && read.precedes(step); });
+  }
+  for (const Hop& hop : std::span(step.path).first(step.path.size() - 1)) {
+    if (const core::Duration buffered = time_in_buffer(*hop.callee); buffered > core::Duration{})
+      delay.add(buffered, *hop.callee);
+    if (delivers(hop)) delay.add(longest_lag(examination, *hop.callee), *hop.callee);
+  }
   return delay;
 }
 
@@ -132,21 +148,10 @@ Delay longest_wait_for_lock(const world::System& system, const DataUses& uses,
 // too, or by a timer that polls for work, or wait for a cache to write back.
 Delay longest_delay_before(Examination& examination, const std::string& subscriber) {
   const DataUses uses = trace_data(examination.design().system);
-  const auto delivers = [](const Hop& hop) { return hop.caller->contract.offer.is_topic(); };
   Delay longest;
   for (const DataUse& message : uses) {
     if (!delivers(message.path.back()) || message.store->name != subscriber) continue;
-    Delay delay = polling_delay(examination.design().system, uses, message);
-    for (const Hop& hop : std::span(message.path).first(message.path.size() - 1)) {
-      if (const core::Duration buffered = time_in_buffer(*hop.callee);
-          buffered > core::Duration{}) {
-        delay.time += buffered;
-        delay.groups.push_back(wording::group(hop.callee->name));
-      }
-      if (!delivers(hop)) continue;
-      delay.time += longest_lag(examination, *hop.callee);
-      delay.groups.push_back(wording::group(hop.callee->name));
-    }
+    const Delay delay = delay_before(examination, uses, message);
     if (std::pair(delay.is_unbounded, delay.time) > std::pair(longest.is_unbounded, longest.time))
       longest = delay;
   }

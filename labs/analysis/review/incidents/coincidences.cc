@@ -9,7 +9,6 @@
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
-#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -132,14 +131,11 @@ std::string harm_since(core::Time began, Experiment& experiment, const Design& d
     if (messages.lost > 0 && (needs_every_message || allowed_lag(design, messages.subscriber)))
       return "a message for " + wording::group(messages.subscriber) +
              " fails in all its attempts. Allow more attempts, or raise the limit that it meets.";
-  const check::Lags lags = check::longest_lags(experiment.account(), began, experiment.now());
-  for (const world::Group& group : design.system.groups) {
-    const auto lag = lags.find(strings::to_lower(group.name));
-    if (lag != lags.end() && lag->second > allowed_lag(design, group.name).value_or(lag->second))
-      return wording::group(group.name) + " is " + wording::time(lag->second) +
-             " behind. Give it more headroom, let it retry sooner, or allow a longer lag.";
-  }
-  return "";
+  const std::string late =
+      late_subscriber(design, check::longest_lags(experiment.account(), began, experiment.now()));
+  return late.empty()
+             ? ""
+             : late + " Give it more headroom, let it retry sooner, or allow a longer lag.";
 }
 
 Doubt try_burst(const Burst& burst, Experiment experiment, const Design& design) {

@@ -14,10 +14,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-bool is_behind(const LoadResult& load, const world::Rule& rule) {
-  return load.lags.contains(rule.subscriber) && load.lags.at(rule.subscriber) > rule.lag;
-}
-
 constexpr double kOften = 0.8;  // A raised chance.
 
 double share_of_failed_attempts(const outcome::Subscription& messages) {
@@ -80,11 +76,8 @@ void repeat_jobs(Experiment& experiment, int times) {
 
 // Empty if there is none.
 std::string lasting_harm(const Design& design, const check::Lags& usual, const LoadResult& load) {
-  for (const world::Rule& rule : design.requirements.rules)
-    if (is_behind(load, rule) && usual.contains(rule.subscriber) &&
-        usual.at(rule.subscriber) <= rule.lag)
-      return wording::group(rule.subscriber) + " is " +
-             wording::time(load.lags.at(rule.subscriber)) + " behind. Let it retry sooner.";
+  if (const std::string late = late_subscriber(design, load.lags, usual); !late.empty())
+    return late + " Let it retry sooner.";
   if (load.queue.grows() && load.queue.subscription)
     return "the backlog of " + wording::group(load.queue.subscription->subscriber) +
            " grows. Let it give up on a message after some attempts.";
@@ -164,18 +157,30 @@ core::Distribution with_frequent_extreme(const core::Distribution& time, double 
 
 std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber) {
   std::set<std::string> waiting{strings::to_lower(subscriber)};
-  for (const DataUse& use : trace_data(design.system))
-    if (use.function == core::Function::send && use.store != nullptr &&
-        use.service->name == subscriber && use.timing == DataUse::Timing::message)
-      for (const world::Group& next : design.system.groups)
-        for (const core::Connection& to : next.connections)
-          if (to.subscribes && to.group == use.store->name)
-            waiting.insert(strings::to_lower(next.name));
+  for (const DataUse& use : trace_data(design.system)) {
+    bool is_after_it = false;
+    for (const Hop& hop : use.path) {
+      if (!hop.caller->contract.offer.is_topic()) continue;
+      if (is_after_it) waiting.insert(strings::to_lower(hop.callee->name));
+      is_after_it |= hop.callee->name == subscriber;
+    }
+  }
   std::optional<core::Duration> least;
   for (const world::Rule& rule : design.requirements.rules)
     if (rule.type == world::Rule::Type::max_lag && waiting.contains(rule.subscriber))
       least = std::min(least.value_or(rule.lag), rule.lag);
   return least;
+}
+
+std::string late_subscriber(const Design& design, const check::Lags& lags,
+                            const check::Lags& usual) {
+  for (const world::Group& group : design.system.groups) {
+    const std::string name = strings::to_lower(group.name);
+    const auto allowed = lags.contains(name) ? allowed_lag(design, group.name) : std::nullopt;
+    if (allowed && lags.at(name) > *allowed && !(usual.contains(name) && usual.at(name) > *allowed))
+      return wording::group(group.name) + " is " + wording::time(lags.at(name)) + " behind.";
+  }
+  return "";
 }
 
 std::string gap_in_retries(const std::vector<LoadResult>& windows) {
@@ -323,13 +328,10 @@ Doubt gap_in_cold_jobs(const LoadResult& usual, const Design& design) {
   for (const Period& timer : timers) experiment.start_job(timer);
   const LoadResult load =
       measure_up_to(experiment, design, 10s + 2 * longest_work(usual.system), kBriefEffort.events);
-  for (const world::Rule& rule : design.requirements.rules)
-    if (is_behind(load, rule) && !is_behind(before, rule))
-      return {"But if a cached value expires while a timer runs, " +
-                  wording::group(rule.subscriber) + " is " +
-                  wording::time(load.lags.at(rule.subscriber)) +
-                  " behind. Give that job workers of its own, or allow a longer lag.",
-              load.point.run};
+  if (const std::string late = late_subscriber(design, load.lags, before.lags); !late.empty())
+    return {"But if a cached value expires while a timer runs, " + late +
+                " Give that job workers of its own, or allow a longer lag.",
+            load.point.run};
   return {};
 }
 
@@ -349,13 +351,10 @@ Doubt gap_in_slow_draws(Runner& runner, const Design& design) {
   const LoadResult load =
       measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
                     2 * kBriefEffort.events);
-  for (const world::Rule& rule : design.requirements.rules)
-    if (is_behind(load, rule))
-      return {"But when a random time is as long as it gets in a long run, " +
-                  wording::group(rule.subscriber) + " is " +
-                  wording::time(load.lags.at(rule.subscriber)) +
-                  " behind. Check its timeouts and retries, or allow a longer lag.",
-              load.point.run};
+  if (const std::string late = late_subscriber(design, load.lags); !late.empty())
+    return {"But when a random time is as long as it gets in a long run, " + late +
+                " Check its timeouts and retries, or allow a longer lag.",
+            load.point.run};
   return {};
 }
 

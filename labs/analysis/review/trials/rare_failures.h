@@ -5,8 +5,11 @@
 
 namespace review {
 
-// The tightest rule about that subscriber, or about one to which it sends messages.
+// The tightest rule about that subscriber, or about any that gets its messages later on.
 std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber);
+// "`mail` is 8 s behind.", if that is more than allowed and `usual` is not. Otherwise empty.
+std::string late_subscriber(const Design& design, const check::Lags& lags,
+                            const check::Lags& usual = {});
 
 // A few messages that can never succeed make no backlog that would show. Their retries do, in these
 // successive windows.
