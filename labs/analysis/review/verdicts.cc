@@ -209,8 +209,8 @@ void add_shortage(const Shortage& shortage, Verdict& verdict) {
   if (shortage.clause.empty()) return;
   const std::string when = shortage.clause + " within " +
                            std::to_string(std::lround(shortage.seconds / 86'400)) + " days";
-  if (shortage.seconds > 4 * kWeek) verdict.sentence += " Unless it is given more, " + when + ".";
-  else add_doubt(verdict, {"But " + when + ". Give it enough for four weeks."});
+  if (shortage.seconds > 4 * kWeek) verdict.sentence += " If nothing is changed, " + when + ".";
+  else add_doubt(verdict, {"But " + when + ". Leave room for four weeks."});
 }
 
 Judgment judge_availability(Examination& examination) {

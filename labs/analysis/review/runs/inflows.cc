@@ -233,6 +233,7 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
              take.meets(other);
     });
     if (!is_paired && is_users(*other.origin)) inflow.return_rate += returned;
+    if (!is_paired && !is_users(*other.origin)) inflow.drain_rate += returned;
   }
   const bool can_be_reset =
       !write.has_new_keys() && (inflow.entries > 1 || inflow.quota < kCountless);
@@ -416,8 +417,11 @@ double value_bytes(const DataUses& uses, const DataUse& write) {
 
 Inflow hottest_key_of(Inflow inflow, double key_share) {
   const double skew = skew_of(inflow.write, key_share);
-  for (double* const rate : {&inflow.rate, &inflow.gross_rate, &inflow.return_rate})
-    *rate *= skew / inflow.keys;
+  const double drained = inflow.drain_rate / inflow.keys;
+  inflow.speed_up(skew / inflow.keys);
+  inflow.drain_rate = drained;
+  if (drained > 0 && skew > 1)
+    inflow.rate = std::max(inflow.rate, inflow.gross_rate - inflow.return_rate - drained);
   if (inflow.is_cleared_by_key) inflow.lifetime /= skew;
   if (inflow.write.store == nullptr)
     inflow.rate /= static_cast<double>(inflow.write.service->shard_size());
@@ -491,8 +495,12 @@ Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& r
   for (std::size_t i = 0; i < inflows.size(); ++i) {
     Inflow& inflow = inflows[i];
     inflow.peak_excess = peak.at(i).gross_rate - inflow.gross_rate;
-    inflow.peak_length = peak_length;
-    const double extra = peak.at(i).writes_after(peak_length) - inflow.writes_after(peak_length);
+    // The next peak adds to the rows of the last, unless they have been cleared in between.
+    const double peaks =
+        inflow.rate > 0 ? std::max(1.0, std::min(length, inflow.lifetime) / kWeek) : 1;
+    inflow.peak_length = peaks * peak_length;
+    const double extra =
+        peaks * (peak.at(i).writes_after(peak_length) - inflow.writes_after(peak_length));
     if (extra <= 0) continue;
     const double writes = inflow.writes_after(length) + extra;
     // A sweep that keeps up with the usual load may fall behind.

@@ -19,6 +19,7 @@ struct Inflow {
   double peak_excess = 0;      // How much higher that is at the peak,
   double peak_length = 0;      // and for how many seconds.
   double return_rate = 0;      // At which other requests of the users count the same keys down.
+  double drain_rate = 0;  // At which timers count them down, a hot key no faster than any other.
   std::optional<DataUse> outrun_timer{};  // Its step deletes these rows, but fewer than come.
   double keys = 1;
   double entries = 1;            // That one value can come to have, if writes extend it.
@@ -31,6 +32,9 @@ struct Inflow {
 
   const world::Group& home() const {
     return write.store != nullptr ? *write.store : *write.service;
+  }
+  void speed_up(double factor) {
+    for (double* const own : {&rate, &gross_rate, &return_rate, &drain_rate}) *own *= factor;
   }
   double writes_after(double length) const { return rate * std::min(length, lifetime); }
   double gross_bytes_in(double length) const {
@@ -45,7 +49,7 @@ using Inflows = std::vector<Inflow>;
 
 // In these, `key_share` is the share of the users' requests that go to the key in question. 0: an average key.
 Inflows inflows_of(const DataUses& uses, double key_share = 0);
-// The mean rates over that many seconds, which include the required peak.
+// The mean rates over that many seconds, which include the required peak of each week.
 Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& required,
                           double length = kWeek);
 double mean_load(const Requirements& required);  // Of a week, with its peak.

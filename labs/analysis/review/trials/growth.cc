@@ -157,12 +157,13 @@ DataUses as_in_fullest_part(DataUses uses, const world::Group& group, const KeyS
 
 std::optional<Cause> full_node(const world::System& system, const world::Group& group,
                                const DataUses& all, const Requirements& required,
-                               const LoadResult& usual, Luck luck = Luck::good) {
+                               const LoadResult& usual, Luck luck = Luck::good,
+                               double horizon = kWeek) {
   const double capacity = free_bytes(system, group);
   if (capacity <= 0) return std::nullopt;
   const DataUses uses = as_in_fullest_part(as_on_busiest_node(all, group, usual.outcome), group,
                                            usual.key_skew, luck);
-  const double length = is_log(group) ? age_limit(group).value_or(kWeek) : kWeek;
+  const double length = is_log(group) ? age_limit(group).value_or(horizon) : horizon;
   const double share = is_log(group) ? fullest_share_of_log(group, usual) : 1;
   const double key_share = usual.key_skew.same_key_chance;
   const double total =
@@ -393,18 +394,27 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
 
 Shortage first_shortage(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
-  const Inflows inflows = inflows_with_peak(trace_data(system, usual.actions),
-                                            usual.key_skew.same_key_chance, design.requirements);
-  for (double time = kWeek; time <= 12 * kMonth; time += time < kMonth ? kWeek : kMonth) {
-    for (const Inflow& all : inflows)
-      if (const Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
-          hot.writes_after(time) > hot.quota)
-        return {"a `limit` of " + wording::group(hot.write.service->name) + " is used up", time};
+  const DataUses uses = trace_data(system, usual.actions);
+  const Inflows of_week =
+      inflows_with_peak(uses, usual.key_skew.same_key_chance, design.requirements);
+  for (const double weeks : {2, 3, 4, 8, 13, 26, 52}) {
+    const double time = weeks * kWeek, hottest = usual.key_skew.hottest_share;
+    // What nothing clears grows as much in that time as it would in one week at a higher rate.
+    Inflows inflows = of_week;
+    for (Inflow& inflow : inflows) inflow.speed_up(std::clamp(inflow.lifetime / kWeek, 1.0, weeks));
+    for (const Inflow& all : inflows) {
+      const Inflow hot = hottest_key_of(all, hottest);
+      const std::string writer = wording::group(hot.write.service->name);
+      if (hot.writes_after(kWeek) > hot.quota)
+        return {"a `limit` of " + writer + " may be used up", time};
+      if (hot.bytes_after(kWeek) > hot.max_value)
+        return {"a value that " + writer + " extends may be too large", time};
+    }
+    if (oversized_argument(uses, inflows, hottest))
+      return {"a value may be too large for its handler", time};
     for (const world::Group& group : system.groups)
-      if (const double room = free_bytes(system, group);
-          room > 0 && !is_log(group) && !is_cache(group) &&
-          bytes_per_node(group, inflows, time) > room)
-        return {wording::group(group.name) + " is full", time};
+      if (full_node(system, group, uses, design.requirements, usual, Luck::good, time))
+        return {wording::group(group.name) + " may be full", time};
   }
   return {};
 }

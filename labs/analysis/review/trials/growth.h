@@ -19,7 +19,7 @@ std::optional<double> age_limit(const world::Group& log);
 Causes diagnose_growth(const Design& design, const LoadResult& usual);
 // What runs out first within a year, if anything does.
 struct Shortage {
-  std::string clause{};         // "`db` is full"
+  std::string clause{};         // "`db` may be full"
   double seconds = kCountless;  // At the latest.
 };
 Shortage first_shortage(const Design& design, const LoadResult& usual);

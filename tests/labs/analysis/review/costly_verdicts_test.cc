@@ -9,10 +9,14 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"drain-too-slow-for-hot-key", "", "may be used up within"},
+    {"log-full-on-day-fifteen", "", "may be full within"},
+    {"hot-cell-full-on-day-twelve", "", "may be full within 21 days"},
+    {"value-too-long-on-day-25", "", "too large for its handler within"},
     {"subscriber-before-a-poller", "", "for `render` and `cron`"},
     {"earlier-subscriber-has-a-tail", "", "`enrich` is"},
-    {"limit-is-reached-on-day-twelve", "", "is used up within 14 days"},
-    {"disk-is-full-on-day-twelve", "", "is full within 14 days"},
+    {"limit-is-reached-on-day-twelve", "", "may be used up within 14 days"},
+    {"disk-is-full-on-day-twelve", "", "may be full within 14 days"},
     {"optional-write-to-a-mirror", "", "reports success even if"},
     {"outbox-in-the-middle", "", "relies on `odb`"},
     {"cache-by-hand-fails-over", "consistency", "read an old"},
