@@ -24,6 +24,7 @@ int take_weekdays(Phrase& phrase) {
   if (!first) return 0;
   if (!phrase.take("to|through|until|-")) return 1;
   const std::optional<int> last = take_weekday(phrase);
+  if (!last) phrase.take("midnight|dawn");  // The rest of that day is not as short as its end.
   return last ? (*last - *first + 7) % 7 + 1 : 1;
 }
 
@@ -36,7 +37,7 @@ constexpr std::tuple<std::string_view, double, double> kDaysAndHours[] = {
     {"the day", 7, 12},
     {"night|nights|daytime", 0, 12},
     {"morning|mornings|afternoon|afternoons|evening|evenings|prime time", 0, 4},
-    {"breakfast|noon|midday|lunch|lunchtime|dinner|rush", 0, 2}};
+    {"midnight|dawn|breakfast|noon|midday|lunch|lunchtime|dinner|rush", 0, 2}};
 
 // To skip it would make `three evenings` or `some hours each day` shorter than they are.
 void refuse_count(const Phrase& phrase) {
@@ -65,7 +66,7 @@ void refuse_relation(const Phrase& phrase) {
 constexpr std::string_view kOtherWords =
     "the|a|an|our|its|at|on|in|of|during|when|after|before|around|and|plus|or|every|early|late|"
     "first|last|next|big|major|live|new|busy|busiest|peak|peaks|worst|full|half|quarter|top|start|"
-    "beginning|end|hour|hours|hourly|minute|time|times|period|periods|midnight|dawn|month|"
+    "beginning|end|hour|hours|hourly|minute|time|times|period|periods|month|"
     "months|monthly|weeks|weekly|year|year's|years|yearly|eve|summer|winter|spring|autumn|fall|"
     "seasons|holiday|black|cyber|christmas|xmas|easter|thanksgiving|flash|sale|sales|launch|"
     "launches|product launch|release|releases|premiere|campaign|campaigns|marketing|promotion|"
@@ -126,7 +127,9 @@ Occasion parse_occasion(Phrase& phrase) {
       {"every quarter hour|every quarter-hour", 4},
       {"every minute", 60}};
   double hourly = 0;
-  bool is_all_week = phrase.has_next("every"), is_nightly = false;
+  bool is_all_week = phrase.has_next("every"), has_season = false, has_and = false,
+       is_range = false;
+  int times_of_day = 0;
   using Word = WeeklyHours::Word;
   WeeklyHours week;
   do {
@@ -135,16 +138,22 @@ Occasion parse_occasion(Phrase& phrase) {
     while (const int named = take_weekdays(phrase)) week.add(Word::weekday, named, 0);
     // In `weekday and weekend evenings`, both words describe the evenings.
     if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
-    is_all_week |= phrase.has_next("summer|winter|spring|autumn|fall|months|weeks|seasons");
-    is_nightly |= phrase.has_next("midnight|dawn");
+    has_season |= phrase.has_next("summer|winter|spring|autumn|fall|months|weeks|seasons");
+    is_range |= phrase.has_next("to|through|until");
+    has_and |= phrase.has_next("and|plus|&|or");
     if (phrase.has_next("and|plus|&|or")) week.add_and();
     for (const auto& [words, times] : kTimesAnHour)
       if (phrase.has_next(words)) hourly = times;
     for (const auto& [words, days, hours] : kDaysAndHours)
-      if (phrase.has_next(words)) week.add(days == 0 ? Word::hours : Word::other, days, hours);
+      if (phrase.has_next(words)) {
+        week.add(days == 0 ? Word::hours : Word::other, days, hours);
+        times_of_day += days == 0;
+      }
   } while (skip_word_of_time(phrase));
-  if (!week.total() && hourly == 0 && !is_all_week) return is_nightly ? Occasion{7, 2} : Occasion{};
-  const Occasion whole = week.total().value_or(Occasion{7, 24});
+  if (!week.total() && hourly == 0 && !is_all_week && !has_season) return {};
+  // `weekends and in summer` and `noon to midnight` are longer than their words tell.
+  const bool is_open = (has_season && has_and) || (is_range && times_of_day > 1);
+  const Occasion whole = week.total() && !is_open ? *week.total() : Occasion{7, 24};
   if (hourly == 0) return whole;
   if (!phrase.has_next("for")) phrase.expected("how long each peak lasts, as in \"for 5 minutes\"");
   return {.times = whole.times * whole.hours * hourly};
