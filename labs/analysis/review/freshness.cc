@@ -82,6 +82,19 @@ bool has_moving_range(const DataUse& read) {
          mentions(range[0] + range[1], "{");
 }
 
+// How old the list of its work may be when a timer gets it.
+core::Duration age_of_poll(const world::System& system, const DataUses& uses, const DataUse& step) {
+  const std::vector<Period> ttls = cache_lifetimes(system);
+  core::Duration oldest{};
+  for (const DataUse& read : uses) {
+    if (!read.reads() || !read.precedes(step)) continue;
+    if (read.is_cached || !read.action.via.empty())
+      oldest = std::max(oldest, ttls.empty() ? from_seconds(kWeek) : ttls.back().length);
+    oldest = std::max(oldest, -read.as_of().value_or(core::Duration{}));
+  }
+  return oldest;
+}
+
 struct Delay {
   core::Duration time{};
   std::vector<std::string> groups{};  // That add to it.
@@ -108,7 +121,8 @@ Delay delay_before(Examination& examination, const DataUses& uses, const DataUse
           if (Delay earlier = delay_before(examination, uses, write, timers_left - 1);
               earlier.time > delay.time)
             delay = std::move(earlier);
-    delay.add(time_for_poll(examination.design().system, step), *step.origin);
+    const world::System& system = examination.design().system;
+    delay.add(time_for_poll(system, step) + age_of_poll(system, uses, step), *step.origin);
     delay.is_unbounded |= std::ranges::any_of(
         uses, [&](const DataUse& read) { return has_moving_range(read) && read.precedes(step); });
   }
