@@ -192,7 +192,7 @@ void HandlerRun::end_step() {
   request_.session.join(seen_);
   for (const Task& task : tasks_) note_effects(task);
   std::optional<std::string> result;
-  std::optional<Reply> unmet;
+  std::optional<Reply> unmet, last_forward;
   for (Task& task : tasks_) {
     const PlannedAction& action = *task.action;
     Reply& reply = *task.reply;
@@ -206,9 +206,8 @@ void HandlerRun::end_step() {
     }
     if (!is_answered(reply.status) && !stopped_) stopped_ = reply;
     // Of several stores that get the same request, the last one decides.
-    if (action.call.forwards) unmet.reset();
-    if (reply.status == Status::mismatch) unmet = reply;
-    if (action.call.forwards) forwarded_ = reply;
+    if (action.call.forwards) forwarded_ = last_forward.emplace(reply);
+    else if (reply.status == Status::mismatch) unmet = reply;
     if (action.source.is_work()) continue;
     if (!reply.siblings.empty()) reply.value = action.merge.apply(reply.value, reply.siblings);
     if (action.call.function == Function::scan)
@@ -222,6 +221,7 @@ void HandlerRun::end_step() {
     else if (core::is_lookup(action.call.function) || !reply.value.empty()) result = reply.value;
   }
   if (result) binding(Placeholder::result) = std::move(*result);
+  if (!unmet && last_forward && last_forward->status == Status::mismatch) unmet = last_forward;
   if (!stopped_) stopped_ = std::move(unmet);
 }
 

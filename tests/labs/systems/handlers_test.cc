@@ -35,6 +35,18 @@ TEST(Selectors, AGroupsNameWinsOverARoleAndAKind) {
   EXPECT_EQ(run.world.select({"service"}), (std::vector<core::NodeId>{1, 2}));
 }
 
+TEST(Handlers, AForwardDoesNotUndoTheRefusalOfAStepBesideIt) {
+  SystemRun run(
+      users_of("api", "active = false") +
+      service_with("api", R"(on.write = "db.create seat:{key} 1 & audit.forward; db.add sold"
+on.read = "db.get sold")") +
+      group("db", "raft", 1) + group("audit", "raft", 1));
+  run.run_for(2s);
+  result_of(run, "put k1 a");
+  result_of(run, "put k1 b");
+  EXPECT_EQ(result_of(run, "get k1"), "1");
+}
+
 TEST(Handlers, EveryConnectionOfAServiceWithoutHandlersMatters) {
   for (const char* broken : {"inventory", "payment", "db"}) {
     SystemRun run(
