@@ -149,6 +149,13 @@ TEST(DataSize, WhatIsNotInMemoryIsReadFromTheDisk) {
   EXPECT_NEAR(served("900GB"), 1010, 100);
 }
 
+// One draw for a whole batch of pages made long batches breed longer ones, until retries took over.
+TEST(DataSize, ADiskWithRandomReadTimesTakesHalfItsCapacity) {
+  Scenario system({"s replica 1 machine.page_read=exponential(10ms) machine.memory=10GB data=900GB",
+                   "users users 1 >s rate=50 mix.reads=1"});
+  EXPECT_NEAR(system.run("wait 300s").value("gained(user_answers_total)"), 15'000, 500);
+}
+
 TEST(DataSize, ANodeStopsWhenItsDiskIsFullButNotForWhatIsOverwritten) {
   const auto disk_after = [](const std::string& keys) {
     Scenario system(

@@ -18,6 +18,14 @@ double share_of(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : static_cast<double>(part) / static_cast<double>(whole);
 }
 
+// Each page has a time of its own. Of very many, a few draws stand for all.
+double ns_of_pages(const core::Distribution& time, std::uint64_t pages, core::Rng& rng) {
+  const std::uint64_t draws = std::min<std::uint64_t>(pages, 64);
+  double ns = 0;
+  for (std::uint64_t i = 0; i < draws; ++i) ns += ns_of(time.draw(rng));
+  return ns * share_of(pages, draws);
+}
+
 // A load that hardly changes is not recorded again. A small one keeps one digit, down to `least`.
 double rounded_percent(double share, double least) {
   const double percent = 100 * std::clamp(share, 0.0, 1.0);
@@ -120,7 +128,7 @@ core::Duration Machine::use_disk(core::Time now, const DiskWork& work, core::Rng
   unwritten_ -= std::min(work.unheld_bytes, unwritten_);
   const std::uint64_t background = std::min(written, work.background_bytes);
   double moving = 1e9 * share_of(work.read_bytes + written - background, spec_.disk_bandwidth);
-  if (work.pages > 0) moving += ns_of(spec_.page_read.draw(rng)) * static_cast<double>(work.pages);
+  moving += ns_of_pages(spec_.page_read, work.pages, rng);
   // A disk that syncs all the time is not full yet, as long as more steps can share each sync.
   used_.disk += from_ns(moving + syncing * static_cast<double>(work.steps) / kMaxBatch);
   return from_ns(moving + syncing) + write_in_background(now, background);
