@@ -165,6 +165,9 @@ world::System system_under_load(const Design& design, double rate) {
 
 void set_write_share(world::Group& users, double share, const std::set<std::string>& also_reads) {
   const auto& known = controls_of(users);
+  // A mix that has a name ignores that setting.
+  if (users.contract.read_share == number_of(users, known.read_share))
+    users.contract.read_share = 1 - share;
   change_settings(users, {{std::string(known.read_share), core::text(1 - share)}});
   std::array<std::map<std::string, double>, 2> weights;  // Of reads and of writes.
   for (const auto& [endpoint, weight] : request_weights(users))

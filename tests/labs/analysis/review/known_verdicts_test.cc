@@ -436,6 +436,7 @@ const KnownDesign kKnownDesigns[] = {
     {"check-between-get-and-put", "load", "extends the value"},
     {"quota-shared-with-a-job", "load", "is used up after"},
     {"machine-without-a-disk-limit", "load budget", "on a disk of"},
+    {"stated-writes-fill-the-disk", "load", "each disk of `db`"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
