@@ -207,8 +207,8 @@ Cause diagnose_downtime(Examination& examination, const Trial& worst) {
 // Every system that grows needs more room some day. Four weeks are too short to count on that.
 void add_shortage(const Shortage& shortage, Verdict& verdict) {
   if (shortage.clause.empty()) return;
-  const std::string when = shortage.clause + " within " +
-                           std::to_string(std::lround(shortage.seconds / 86'400)) + " days";
+  const std::string when =
+      shortage.clause + " within " + std::to_string(std::lround(shortage.seconds / kDay)) + " days";
   if (shortage.seconds > 4 * kWeek) verdict.sentence += " If nothing is changed, " + when + ".";
   else add_doubt(verdict, {"But " + when + ". Leave room for four weeks."});
 }

@@ -8,7 +8,8 @@
 
 namespace review {
 
-inline constexpr double kWeek = 7 * 86'400, kMonth = guide::Phrase::kSecondsInMonth;  // Seconds.
+inline constexpr double kDay = 86'400, kWeek = 7 * kDay,
+                        kMonth = guide::Phrase::kSecondsInMonth;  // Seconds.
 inline constexpr double kCountless = std::numeric_limits<double>::infinity();
 
 // All writes to the keys of one pattern.

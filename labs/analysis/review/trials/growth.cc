@@ -205,6 +205,27 @@ std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, d
   return std::nullopt;
 }
 
+// Within that many seconds, which are more than a week. Empty if nothing does.
+std::string what_runs_out(const world::System& system, const DataUses& uses,
+                          const Requirements& required, const LoadResult& usual, double time) {
+  const double hottest = usual.key_skew.hottest_share;
+  // What nothing clears grows as much in that time as it would in one week at a higher rate.
+  Inflows inflows = inflows_with_peak(uses, usual.key_skew.same_key_chance, required);
+  for (Inflow& inflow : inflows) inflow.speed_up(std::clamp(inflow.lifetime, kWeek, time) / kWeek);
+  for (const Inflow& all : inflows) {
+    const Inflow hot = hottest_key_of(all, hottest);
+    const std::string writer = wording::group(hot.write.service->name);
+    if (diagnose_quota(all, usual.key_skew)) return "a `limit` of " + writer + " may be used up";
+    if (hot.bytes_after(kWeek) > hot.max_value)
+      return "a value that " + writer + " extends may be too large";
+  }
+  if (oversized_argument(uses, inflows, hottest)) return "a value may be too large for its handler";
+  for (const world::Group& group : system.groups)
+    if (full_node(system, group, uses, required, usual, Luck::good, time))
+      return wording::group(group.name) + " may be full";
+  return "";
+}
+
 double aged_bytes_of_key(const DataUses& uses, const DataUse& read, const Inflows& inflows,
                          double key_share) {
   double bytes = grown_bytes(uses, inflows, read, key_share);
@@ -395,28 +416,17 @@ Causes diagnose_growth(const Design& design, const LoadResult& usual) {
 Shortage first_shortage(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
-  const Inflows of_week =
-      inflows_with_peak(uses, usual.key_skew.same_key_chance, design.requirements);
-  for (const double weeks : {2, 3, 4, 8, 13, 26, 52}) {
-    const double time = weeks * kWeek, hottest = usual.key_skew.hottest_share;
-    // What nothing clears grows as much in that time as it would in one week at a higher rate.
-    Inflows inflows = of_week;
-    for (Inflow& inflow : inflows) inflow.speed_up(std::clamp(inflow.lifetime / kWeek, 1.0, weeks));
-    for (const Inflow& all : inflows) {
-      const Inflow hot = hottest_key_of(all, hottest);
-      const std::string writer = wording::group(hot.write.service->name);
-      if (hot.writes_after(kWeek) > hot.quota)
-        return {"a `limit` of " + writer + " may be used up", time};
-      if (hot.bytes_after(kWeek) > hot.max_value)
-        return {"a value that " + writer + " extends may be too large", time};
-    }
-    if (oversized_argument(uses, inflows, hottest))
-      return {"a value may be too large for its handler", time};
-    for (const world::Group& group : system.groups)
-      if (full_node(system, group, uses, design.requirements, usual, Luck::good, time))
-        return {wording::group(group.name) + " may be full", time};
+  const auto after = [&](int days) {
+    return Shortage{what_runs_out(system, uses, design.requirements, usual, days * kDay),
+                    days * kDay};
+  };
+  int enough = 7, too_many = 365;
+  if (after(too_many).clause.empty()) return {};
+  while (too_many - enough > 1) {
+    const int middle = (enough + too_many) / 2;
+    (after(middle).clause.empty() ? enough : too_many) = middle;
   }
-  return {};
+  return after(too_many);
 }
 
 std::string gap_in_growth(const Design& design, const LoadResult& usual) {
