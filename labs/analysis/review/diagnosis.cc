@@ -306,9 +306,7 @@ Causes diagnose_data(const Design& design) {
   const world::System system = system_with_data(design);
   Causes causes;
   for (const world::Group& group : system.groups) {
-    double held = static_cast<double>(group.data_per_node());
-    for (const world::Group& store : system.groups)
-      held += snapshots_of(store, group) * static_cast<double>(store.data);
+    const double held = initial_bytes(system, group);
     const auto disk = static_cast<double>(system.machine_of(group).disk);
     if (disk == 0 || held < disk) continue;
     causes.push_back(

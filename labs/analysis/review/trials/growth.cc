@@ -85,6 +85,15 @@ double fullest_share_of_log(const world::Group& log, const LoadResult& usual) {
   return std::min(1.0, fullest / mean * mean_share_of_log(usual.system, log));
 }
 
+// Of each row, on its own nodes. A driver may add read replicas.
+double copies_in(const world::System& system, const world::Group& store) {
+  double copies = store.copies();
+  for (const world::Group& driver : system.groups)
+    if (std::ranges::count(driver.to, store.name) > 0)
+      copies += number_of(driver, driver.kind->descriptor.data.replicas);
+  return std::min(copies, static_cast<double>(store.shard_size()));
+}
+
 bool keeps_data_on_disk(const world::Group& group) {
   return group.contract.memory_store_bytes == 0 &&
          (group.kind->has_local_store || is_log(group) || group.kind->descriptor.archives_store);
@@ -167,7 +176,8 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
   const double share = is_log(group) ? fullest_share_of_log(group, usual) : 1;
   const double key_share = usual.key_skew.same_key_chance;
   const double total =
-      share * bytes_per_node(group, inflows_with_peak(uses, key_share, required, length), length);
+      share *
+      bytes_per_node(system, group, inflows_with_peak(uses, key_share, required, length), length);
   if (total <= capacity) return std::nullopt;
 
   const std::string what = (keeps_data_on_disk(group) ? "The new data on each disk of "
@@ -176,9 +186,10 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
   const Inflows inflows = inflows_of(uses, key_share);
   // Growth slows down as keys are written again.
   double full = length;
-  while (full > 1 && share * bytes_per_node(group, inflows, 0.99 * full) > capacity) full *= 0.99;
+  while (full > 1 && share * bytes_per_node(system, group, inflows, 0.99 * full) > capacity)
+    full *= 0.99;
   Cause cause = outgrown(group.name, what, capacity, capacity / full, total / capacity);
-  if (share * bytes_per_node(group, inflows, length) <= capacity)
+  if (share * bytes_per_node(system, group, inflows, length) <= capacity)
     cause.weakness.sentence = what + " grows to " + strings::format_bytes(total) +
                               " if the peak lasts " +
                               wording::time(from_seconds(required.peak_seconds)) + ", but " +
@@ -343,7 +354,8 @@ bool is_unread_queue(const world::System& system, const world::Group& queue) {
 }  // namespace
 
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
-double bytes_per_node(const world::Group& group, const Inflows& inflows, double length) {
+double bytes_per_node(const world::System& system, const world::Group& group,
+                      const Inflows& inflows, double length) {
   const auto nodes = static_cast<double>(group.count);
   const double history = length_of_history(group, inflows);
   double bytes = logged_bytes(group, inflows, length);
@@ -354,7 +366,7 @@ double bytes_per_node(const world::Group& group, const Inflows& inflows, double 
     if (inflow.write.store == &group && !group.kind->calls_interfaces())
       bytes += std::max(inflow.bytes_after(length) + tombstone_bytes(inflow, length),
                         inflow.gross_bytes_in(std::min(length, history))) *
-               group.copies() / nodes;
+               copies_in(system, group) / nodes;
     if (inflow.write.store != nullptr)
       bytes += inflow.bytes_after(length) * snapshots_of(*inflow.write.store, group);
     if (inflow.write.store != nullptr || inflow.write.service != &group) continue;
@@ -373,10 +385,18 @@ std::optional<double> age_limit(const world::Group& log) {
   return age > core::Duration{} ? std::optional(seconds(age)) : std::nullopt;
 }
 
+double initial_bytes(const world::System& system, const world::Group& group) {
+  double bytes =
+      static_cast<double>(group.data_per_node()) * copies_in(system, group) / group.copies();
+  for (const world::Group& store : system.groups)
+    bytes += snapshots_of(store, group) * static_cast<double>(store.data);
+  return bytes;
+}
+
 double free_bytes(const world::System& system, const world::Group& group) {
   if (!keeps_data_on_disk(group)) return static_cast<double>(group.contract.memory_store_bytes);
-  const double disk = static_cast<double>(system.machine_of(group).disk) -
-                      static_cast<double>(group.data_per_node());
+  const double disk =
+      static_cast<double>(system.machine_of(group).disk) - initial_bytes(system, group);
   const double limit = number_of(group, group.kind->descriptor.data.max_bytes);
   return limit > 0 ? std::min(disk, limit) : disk;
 }
@@ -466,10 +486,8 @@ double snapshots_of(const world::Group& store, const world::Group& backup) {
 }
 
 double copies_with_backups(const world::System& system, const world::Group& store) {
-  double copies = store.copies();
-  for (const world::Group& other : system.groups)
-    if (std::ranges::count(other.to, store.name) > 0)
-      copies += snapshots_of(store, other) + number_of(other, other.kind->descriptor.data.replicas);
+  double copies = copies_in(system, store);
+  for (const world::Group& other : system.groups) copies += snapshots_of(store, other);
   return copies;
 }
 
@@ -478,7 +496,7 @@ double bytes_added(const world::System& system, const Inflows& inflows, double l
   for (const world::Group& group : system.groups) bytes += logged_bytes(group, inflows, length);
   for (const world::Group& group : system.groups)
     if (group.kind->has_local_store || is_log(group))
-      bytes += copies_with_backups(system, group) / group.copies() *
+      bytes += copies_with_backups(system, group) / copies_in(system, group) *
                static_cast<double>(group.count) *
                (is_log(group) ? mean_share_of_log(system, group) : 1) *
                bytes_per_node(

@@ -8,10 +8,13 @@ namespace review {
 
 // Under the usual load, but without the keys that the review preloads. The inflows write those too.
 world::System system_before_growth(const Design& design);
+// What each of its disks holds at the start, with the snapshots of a backup.
+double initial_bytes(const world::System& system, const world::Group& group);
 // On each of its nodes, at the start. Not positive if there is no limit.
 double free_bytes(const world::System& system, const world::Group& group);
 // What its average node gains in that many seconds.
-double bytes_per_node(const world::Group& group, const Inflows& inflows, double length);
+double bytes_per_node(const world::System& system, const world::Group& group,
+                      const Inflows& inflows, double length);
 // After how many seconds a log drops its messages, if it does.
 std::optional<double> age_limit(const world::Group& log);
 

@@ -49,7 +49,7 @@ std::string gap_in_keys(const world::System& system, const Inflows& inflows, con
              ". Delete old keys, and spread new ones over all nodes.";
     if (const double imbalance = census.imbalance(node, nodes_of(system, group.name));
         group.kind->has_local_store && imbalance > 1 &&
-        imbalance * bytes_per_node(group, inflows, kWeek) > room)
+        imbalance * bytes_per_node(system, group, inflows, kWeek) > room)
       return "But one node of " + wording::group(group.name) +
              " gets more than its share of the keys, and may be full within a week. " +
              (group.place.empty() ? "Use" : "Give each zone the same number of nodes, or use") +
@@ -66,8 +66,8 @@ std::string gap_in_computed_growth(const Design& design, const ActionCounts& act
   const Inflows measured = census.corrected(system, computed);
   for (const world::Group& store : system.groups)
     if (const double room = free_bytes(system, store),
-        bytes = bytes_per_node(store, measured, kWeek);
-        room > 0 && bytes > std::max(room, bytes_per_node(store, computed, kWeek)))
+        bytes = bytes_per_node(system, store, measured, kWeek);
+        room > 0 && bytes > std::max(room, bytes_per_node(system, store, computed, kWeek)))
       return "But by the rows that a longer run has written, each node of " +
              wording::group(store.name) + " gains " + strings::format_bytes(bytes) +
              " in a week, and has room for " + strings::format_bytes(room) +

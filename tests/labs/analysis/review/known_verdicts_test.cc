@@ -436,6 +436,8 @@ const KnownDesign kKnownDesigns[] = {
     {"check-between-get-and-put", "load", "extends the value"},
     {"quota-shared-with-a-job", "load", "is used up after"},
     {"machine-without-a-disk-limit", "load budget", "on a disk of"},
+    {"backup-has-old-and-new-data", "load", "each disk of `bak`"},
+    {"read-replicas-take-room", "load", "would hold"},
     {"stated-writes-fill-the-disk", "load", "each disk of `db`"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
