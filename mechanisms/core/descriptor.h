@@ -121,6 +121,7 @@ struct ConsistencyModes {
   std::string_view own_writes{};       // A user never sees less than they have written,
   std::string_view monotonic_reads{};  // or than they have seen before.
   std::string_view causal{};           // Nor less than what has led to that.
+  std::string_view blind_writes{};  // A put replaces only what its user has last seen of that key.
   std::string_view leader_reads{};  // Only a node that takes itself for the leader answers a read.
 };
 

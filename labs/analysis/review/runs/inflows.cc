@@ -1,7 +1,9 @@
 #include "labs/analysis/review/runs/inflows.h"
 
 #include <cmath>
+#include <numbers>
 
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/engine/world/groups/groups.h"
@@ -117,7 +119,8 @@ Inflow inflow_of(const DataUses& uses, const DataUse& write) {
   Inflow inflow{.write = write,
                 .rate = write.rate,
                 .bytes = static_cast<double>(write.key.size()) + value_bytes(uses, write),
-                .keys = keys_of(uses, write)};
+                .keys = keys_of(uses, write),
+                .entries = siblings_left_by(uses, write)};
   if (write.store != nullptr && mentions(write.key, "{shard}") && write.shard_key.empty())
     inflow.keys *= shards_in_use(write);
   if (write.function == Function::insert)
@@ -237,9 +240,9 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
   }
   const bool can_be_reset =
       !write.has_new_keys() && (inflow.entries > 1 || inflow.quota < kCountless);
-  const bool clears =
-      other.function == Function::del ||
-      (can_be_reset && other.function == Function::put && !mentions(other.value, "{result}"));
+  const bool clears = other.function == Function::del ||
+                      (can_be_reset && other.function == Function::put &&
+                       !mentions(other.value, "{result}") && siblings_left_by(uses, other) == 1);
   const bool comes_too_early = write.has_new_keys() && other.key == write.key &&
                                other.service == write.service &&
                                other.step.handler == write.step.handler && other.step < write.step;
@@ -396,6 +399,26 @@ double count_keys(const std::set<const world::Group*>& groups) {
   double total = regional + static_cast<double>(named.size());
   for (const auto& [digits, count] : numbered) total += count;
   return total;
+}
+
+// Blind writes pile up until one comes from a user who has seen that key since. That is the birthday problem.
+double siblings_left_by(const DataUses& uses, const DataUse& write) {
+  if (write.store == nullptr || write.function != Function::put || write.has_new_keys()) return 1;
+  const core::ConsistencyModes& modes = write.store->kind->descriptor.consistency;
+  if (!has_any_setting(*write.store, modes.siblings) ||
+      !has_any_setting(*write.service, *write.store, modes.blind_writes))
+    return 1;
+  double visits = write.rate;
+  for (const DataUse& read : uses) {
+    if (!read.reads() || !read.meets(write) || read.key != write.key) continue;
+    if (read.precedes(write)) return 1;
+    if (read.service == write.service && read.origin == write.origin) visits += read.rate;
+  }
+  const double users = mentions(write.key, "{user}") ? 1 : variants_of("{user}", *write.origin);
+  const double writers = users * static_cast<double>(write.service->count);
+  return writers > 1
+             ? std::max(1.0, std::sqrt(std::numbers::pi / 2 * writers * write.rate / visits))
+             : 1;
 }
 
 double shards_in_use(const DataUse& use) {

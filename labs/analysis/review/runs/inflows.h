@@ -66,6 +66,8 @@ AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share
 double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& use,
                    double key_share);
 
+// How many values its key comes to have side by side. 1 unless it replaces only those that its user has seen.
+double siblings_left_by(const DataUses& uses, const DataUse& write);
 double shards_in_use(const DataUse& use);  // Of its service.
 double value_bytes(const DataUses& uses, const DataUse& write);
 // How many texts that pattern can stand for, within one second or one period.

@@ -77,7 +77,12 @@ bool is_cured_by(const OwnSetting& own, const world::Kind& kind, core::Weakness 
 bool has_any_setting(const world::Group& group, std::string_view list) {
   return std::ranges::any_of(core::split_words(list), [&](const std::string& assignment) {
     const std::size_t sign = assignment.find('=');
-    return setting_of(group, assignment.substr(0, sign)) == assignment.substr(sign + 1);
+    const std::string value = setting_of(group, assignment.substr(0, sign)),
+                      wanted = assignment.substr(sign + 1);
+    bool is_on = false;  // A switch can be spelled in several ways.
+    return (wanted == "true" || wanted == "false") && core::parse(value, is_on)
+               ? is_on == (wanted == "true")
+               : value == wanted;
   });
 }
 

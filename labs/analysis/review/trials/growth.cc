@@ -277,10 +277,14 @@ double share_sent_by(const world::Group& users, const outcome::Outcome& outcome)
 double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
   const Inflows inflows = inflows_of(uses);
   double bytes = 0;
-  for (const DataUse& read : uses)
-    if (read.is_answer)
-      bytes += read.rate * share_sent_by(*read.origin, usual.outcome) *
-               aged_value_bytes(uses, read, inflows, usual.key_skew);
+  for (DataUse read : uses) {
+    // The answer to a blind write has all siblings, as that to a get does.
+    if (is_users(*read.service) && siblings_left_by(uses, read) > 1)
+      read.function = core::Function::get;
+    else if (!read.is_answer) continue;
+    bytes += read.rate * share_sent_by(*read.origin, usual.outcome) *
+             aged_value_bytes(uses, read, inflows, usual.key_skew);
+  }
   return bytes;
 }
 

@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"blind-writes-leave-siblings", "budget", "for traffic"},
     {"poller-reads-a-cache", "", "its work waits up to"},
     {"drain-too-slow-for-hot-key", "", "may be used up within"},
     {"log-full-on-day-fifteen", "", "may be full within"},
