@@ -17,7 +17,9 @@ void add_lost_messages(Trial& trial) {
 }
 
 std::vector<Fault> faults_to_try(const Baseline& start, FaultType type) {
-  return distinct_faults(start.warm->world(), type, start.calm.outcome);
+  std::vector<Fault> faults = distinct_faults(start.warm->world(), type, start.calm.outcome);
+  if (type == FaultType::two_nodes_die) add_successors(start, faults);
+  return faults;
 }
 
 // Among trials with the same title, the verdict and the table quote the first.

@@ -80,6 +80,28 @@ void add_worst_victims(Runner& runner, const Baseline& baseline, FaultType type,
   }
 }
 
+void add_successors(const Baseline& baseline, std::vector<Fault>& pairs) {
+  const world::World& world = baseline.warm->world();
+  for (const Fault& first : faults_of(world, FaultType::node_dies, baseline.calm.outcome)) {
+    Experiment experiment = *baseline.warm;
+    experiment.give(first.command);
+    experiment.run_for(4s);
+    const outcome::Outcome after =
+        experiment.account().between(experiment.now() - 3s, experiment.now());
+    for (const Fault& second : faults_of(world, FaultType::node_dies, after)) {
+      Fault pair = overlap(world, first, second);
+      if (second.target == first.target ||
+          std::ranges::count(pairs, pair.victims, &Fault::victims) > 0)
+        continue;
+      // Those with the same title stand together.
+      auto like = std::ranges::find(pairs, overlap(world, second, first).title, &Fault::title);
+      if (like != pairs.end()) pair.title = like->title;
+      else like = std::ranges::find(pairs, pair.title, &Fault::title);
+      pairs.insert(like == pairs.end() ? like : like + 1, std::move(pair));
+    }
+  }
+}
+
 std::map<std::string, double> mean_first_harm(Runner& runner, const Baseline& baseline,
                                               const Fault& fault) {
   constexpr std::uint64_t kEvents = 5'000'000;

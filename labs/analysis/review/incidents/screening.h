@@ -9,6 +9,10 @@ namespace review {
 void add_worst_victims(Runner& runner, const Baseline& baseline, FaultType type,
                        std::vector<Fault>& faults);
 
+// The death of one node may send its load to a node that was not busy before, as that of a cache does to the
+// shard with the hot key. This adds the death of both to the pairs.
+void add_successors(const Baseline& baseline, std::vector<Fault>& pairs);
+
 // By class of requests: the share that fails in those seconds, as a mean over all nodes that are like that
 // fault's victim. Of very many, it takes a sample.
 std::map<std::string, double> mean_first_harm(Runner& runner, const Baseline& baseline,

@@ -10,6 +10,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
     {"blind-writes-leave-siblings", "budget", "for traffic"},
+    {"cache-and-its-hot-shard-die", "survive", "then"},
     {"poller-reads-a-cache", "", "its work waits up to"},
     {"drain-too-slow-for-hot-key", "", "may be used up within"},
     {"log-full-on-day-fifteen", "", "may be full within"},
