@@ -165,10 +165,11 @@ const Causes& Examination::wrong_effects(core::Weakness hazard) {
 const std::vector<Examination::Variant>& Examination::worst_cases() {
   if (worst_cases_) return *worst_cases_;
   std::vector<Variant> variants;
-  for (const WorstCase& worst : worst_cases_of(runner_, design_, usual()))
-    variants.push_back(
-        {worst.design ? std::make_unique<Examination>(runner_, *worst.design) : nullptr,
-         worst.gap});
+  for (const WorstCase& worst : worst_cases_of(runner_, design_, usual())) {
+    auto variant = worst.design ? std::make_unique<Examination>(runner_, *worst.design) : nullptr;
+    if (variant != nullptr && worst.is_last) variant->worst_cases_.emplace();
+    variants.push_back({std::move(variant), worst.gap});
+  }
   return worst_cases_.emplace(std::move(variants));
 }
 

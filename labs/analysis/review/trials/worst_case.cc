@@ -52,9 +52,10 @@ bool runs_once_per_key(const DataUses& uses, const ActionId& where,
                        const handlers::Action& action) {
   const auto count = std::ranges::find(
       uses, ActionId{where.group, where.handler, where.position - 1}, &DataUse::step);
-  return action.when == "{result}=1" && count != uses.end() &&
-         count->function == core::Function::add && count->value == "1" && !count->is_volatile() &&
-         !count->action.varies() && std::ranges::none_of(uses, [&](const DataUse& other) {
+  return action.when == "{result}=1" && count != uses.end() && count->store != nullptr &&
+         count->store->preload == 0 && count->function == core::Function::add &&
+         count->value == "1" && !count->is_volatile() && !count->action.varies() &&
+         std::ranges::none_of(uses, [&](const DataUse& other) {
            return other.writes() && other.step != count->step && other.meets(*count);
          });
 }
@@ -83,7 +84,8 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   for (const auto& [where, action] : varying_actions(design.system)) {
     const ActionCount count = measured.of(where);
     if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1 ||
-        action.unless == kAlways || runs_once_per_key(trace_data(design.system), where, action))
+        action.unless == kAlways ||
+        (count.begun >= kEnough && runs_once_per_key(trace_data(design.system), where, action)))
       continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
                       !tests(action, id) &&
@@ -207,15 +209,16 @@ std::string lengthen_jobs(world::System& system) {
   return gap;
 }
 
-// Nullopt unless that setting is a route for one key, without a limit that would then apply to everyone.
+// Nullopt unless that setting is a route for one key. Its limit is not meant for everyone.
 std::optional<routes::Route> widened_route(const core::SettingValues::value_type& setting) {
   routes::Route route;
   if (!setting.first.starts_with(routes::kSettingPrefix) ||
-      !parse_route(setting.second, route).empty() || route.limit > 0)
+      !parse_route(setting.second, route).empty())
     return std::nullopt;
   const auto segments = strings::split_nonempty<std::string>(route.path, '/');
   if (segments.size() < 2 || !can_be_same_key(segments.back(), "{key}")) return std::nullopt;
   route.path.erase(route.path.rfind("/" + segments.back()));
+  route.limit = 0;
   return route;
 }
 
@@ -442,23 +445,37 @@ std::string skip_fading_branches(const Design& design, const ActionCounts& measu
          " may stop holding, and then this is no longer met. Remove the condition.";
 }
 
+// A step that always runs may undo the harm of another, and an empty store makes reads cheap. So each of
+// those changes is also tried without the others.
+void add_later_states(const Design& design, const LoadResult& usual, const Branches& branches,
+                      std::vector<WorstCase>& cases) {
+  const auto add = [&](const Branches& taken, bool empties_stores, bool is_last) {
+    world::System system = design.system;
+    std::vector gaps{take_branches(taken, system),
+                     hasten_deferred_work(system),
+                     spend_reserves(design, system),
+                     lengthen_jobs(system),
+                     spread_over_data(design, system),
+                     crowd_caches(design, usual, system),
+                     empties_stores ? remove_unwritten_keys(design, system) : ""};
+    std::erase(gaps, "");
+    const std::string gap = strings::join(gaps, " ");
+    if (!gap.empty() && std::ranges::count(cases, gap, &WorstCase::gap) == 0)
+      cases.push_back({with_system(design, system), gap, is_last});
+  };
+  add(branches, /*empties_stores=*/true, /*is_last=*/false);
+  for (const auto& branch : branches) add({branch}, /*empties_stores=*/false, /*is_last=*/true);
+  add({}, /*empties_stores=*/true, /*is_last=*/true);
+  add({}, /*empties_stores=*/false, /*is_last=*/true);
+}
+
 }  // namespace
 
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
                                       const LoadResult& usual) {
   const ActionCounts& measured = usual.actions;
   std::vector<WorstCase> cases;
-  world::System busier = design.system;
-  std::vector gaps{take_branches(unsettled_branches(runner, design, measured), busier),
-                   hasten_deferred_work(busier),
-                   spend_reserves(design, busier),
-                   lengthen_jobs(busier),
-                   spread_over_data(design, busier),
-                   crowd_caches(design, usual, busier),
-                   remove_unwritten_keys(design, busier)};
-  std::erase(gaps, "");
-  if (!gaps.empty()) cases.push_back({with_system(design, busier), strings::join(gaps, " ")});
-
+  add_later_states(design, usual, unsettled_branches(runner, design, measured), cases);
   world::System idler = design.system;
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});

@@ -9,6 +9,12 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"rare-put-hides-large-rows", "", "seldom or never reach"},
+    {"counters-start-below-zero", "", "seldom or never reach"},
+    {"route-for-one-key-has-a-limit", "", "is for one key"},
+    {"empty-store-hides-a-late-read", "", "seldom or never reach"},
+    {"rare-reset-hides-a-limit", "", "seldom or never reach"},
+    {"few-customers-are-new", "", "seldom or never reach"},
     {"blind-writes-leave-siblings", "budget", "for traffic"},
     {"cache-and-its-hot-shard-die", "survive", "then"},
     {"poller-reads-a-cache", "", "its work waits up to"},
