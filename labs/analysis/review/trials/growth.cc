@@ -301,6 +301,18 @@ double room_to_grow(const Design& design, const LoadResult& usual) {
   return spare < 0 || cost.traffic == 0 ? room : std::min(room, 1 + spare / cost.traffic);
 }
 
+// A key that some step spells out is one of thousands to the users, so that a run may never read it.
+std::string gap_in_named_lists(const DataUses& uses, const DataUse& list, double width) {
+  for (const DataUse& write : uses)
+    if (const std::size_t words = core::split_words(write.value).size();
+        write.writes() && write.meets(list) && !mentions(write.key, "{") &&
+        mentions(list.key, "{") && static_cast<double>(words) > width)
+      return "But a step fans out over " + wording::group(list.key) + ", and " +
+             wording::group(write.key) + " has " + strings::format_integer(words, "item") +
+             ", far more than in these runs. Give that case an endpoint of its own.";
+  return "";
+}
+
 std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadResult& usual) {
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
   constexpr double kBytesPerMs = 50e3;  // Through a slow disk and a few hops.
@@ -322,6 +334,11 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
                                  : wording::group(list.key)) +
                ", which grows longer in a week than it was in these runs. Clear it more often, or "
                "give it initial data instead.";
+    if (use.action.each && use.source)
+      if (std::string gap =
+              gap_in_named_lists(uses, uses[*use.source], room_to_grow(design, usual) * width + 2);
+          !gap.empty())
+        return gap;
     const double bytes = use.searches()
                              ? aged_read(use, inflows, 0).bytes
                              : grown_bytes(uses, inflows, use, usual.key_skew.hottest_share);
@@ -504,7 +521,7 @@ double bytes_added(const world::System& system, const Inflows& inflows, double l
                static_cast<double>(group.count) *
                (is_log(group) ? mean_share_of_log(system, group) : 1) *
                bytes_per_node(
-                   group, inflows,
+                   system, group, inflows,
                    is_log(group) ? std::min(length, age_limit(group).value_or(length)) : length);
   return bytes;
 }

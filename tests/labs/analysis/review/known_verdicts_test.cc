@@ -439,6 +439,7 @@ const KnownDesign kKnownDesigns[] = {
     {"backup-has-old-and-new-data", "load", "each disk of `bak`"},
     {"read-replicas-take-room", "load", "would hold"},
     {"stated-writes-fill-the-disk", "load", "each disk of `db`"},
+    {"one-key-has-a-long-list", "", "far more than in these runs"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
