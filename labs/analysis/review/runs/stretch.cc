@@ -34,8 +34,13 @@ bool writes_only_scratch_data(const world::System& system, const std::string& en
                           !use.is_guarded() && std::ranges::none_of(uses, [&](const DataUse& read) {
                             return read.request == use.request && read.reads() && read.meets(use);
                           });
-    const bool is_scratch =
-        is_tally || use.action.limit || (use.is_volatile() && use.value == "{result}");
+    const bool fills_cache =
+        use.is_volatile() &&
+        (use.value == "{result}" || std::ranges::any_of(uses, [&](const DataUse& read) {
+           return use.function == core::Function::put && use.is_conditional && read.reads() &&
+                  read.meets(use) && read.precedes(use);
+         }));
+    const bool is_scratch = is_tally || use.action.limit || fills_cache;
     return graph.visits[use.request].request == endpoint &&
            (use.writes() || use.function == core::Function::send) && !is_scratch;
   });

@@ -438,6 +438,7 @@ const KnownDesign kKnownDesigns[] = {
     {"machine-without-a-disk-limit", "load budget", "on a disk of"},
     {"backup-has-old-and-new-data", "load", "each disk of `bak`"},
     {"read-replicas-take-room", "load", "would hold"},
+    {"page-fills-its-cache-by-hand", "latency", "`page` requests"},
     {"stated-writes-fill-the-disk", "load", "each disk of `db`"},
     {"one-key-has-a-long-list", "", "far more than in these runs"},
 
