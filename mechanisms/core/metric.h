@@ -32,6 +32,7 @@ struct Metric {
     failed_call,
     retry,
     call_time,      // Of one answered call, in ms.
+    pool_wait,      // In ms, of a call that has had to wait for its turn, up to this step.
     breaker_state,  // 0 closed, 1 half open, 2 open.
   };
 
@@ -53,6 +54,7 @@ struct Metric {
   std::string_view part_label{};
   Meaning meaning = Meaning::none;
   Resource resource{};           // For a utilization.
+  std::string_view awaited{};    // For a pool_wait: "a free session".
   bool shows_detection = false;  // It changes when its node has noticed that another has failed.
 };
 
@@ -72,6 +74,16 @@ constexpr Metric utilization_of(Resource resource, std::string_view name, std::s
           .help = help,
           .meaning = Metric::Meaning::utilization,
           .resource = resource};
+}
+
+constexpr Metric wait_for(std::string_view awaited, std::string_view name, std::string_view help) {
+  return {.name = name,
+          .kind = Metric::Kind::timing,
+          .unit = "ms",
+          .help = help,
+          .better = BetterDirection::lower,
+          .meaning = Metric::Meaning::pool_wait,
+          .awaited = awaited};
 }
 
 // Joins the metrics of a node and its parts into one list.

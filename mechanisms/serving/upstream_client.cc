@@ -223,6 +223,7 @@ void UpstreamClient::leave_bulkhead(Step& step, const Request& request) {
   const auto call = calls_.find(*next);
   CHECK(call != nullptr);
   call->second.inside = true;
+  sample(step, kBulkheadWait, core::to_ms(step.now - call->second.began));
   start_attempt(step, call);
 }
 
@@ -530,6 +531,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
     }
     case UpstreamTimer::room:
       if (call == nullptr || !bulkhead_.abandon(timer.key)) return;
+      sample(step, kBulkheadWait, core::to_ms(step.now - call->second.began));
       sample(step, metrics_->kept_back);
       return end(step, call, failure(Status::unavailable, kBulkheadFull), core::kNobody);
     case UpstreamTimer::retry:

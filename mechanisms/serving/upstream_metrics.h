@@ -82,8 +82,11 @@ constexpr std::array<const core::Metric*, 10> metrics_of(const UpstreamMetrics& 
           &m.kept_back, &m.hedges,   &m.breaker, &m.healthy, &m.latency};
 }
 
-// Multi-shard scans, for any upstream.
-inline constexpr std::array kScatterMetrics{&partitioning::kScatterLatency,
-                                            &partitioning::kScatterPartial};
+inline constexpr core::Metric kBulkheadWait = core::wait_for(
+    "a bulkhead slot", "bulkhead_wait_ms", "How long a call has waited at a full bulkhead.");
+
+// These have the same name for any upstream.
+inline constexpr std::array kSharedUpstreamMetrics{&kBulkheadWait, &partitioning::kScatterLatency,
+                                                   &partitioning::kScatterPartial};
 
 }  // namespace serving

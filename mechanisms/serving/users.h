@@ -94,7 +94,7 @@ class Users {
   static constexpr auto kMetrics =
       core::concat_metrics(std::array{&kAsked, &kServed, &kLeft, &kTurnedAway, &kUserLatency, &kAge,
                                       &kStale, &kOwnHits, &kOutage},
-                           metrics_of(kUpstream), kScatterMetrics);
+                           metrics_of(kUpstream), kSharedUpstreamMetrics);
 
   Users(const core::Roster& roster, const Settings& settings, Durable);
   void start(Step& step);

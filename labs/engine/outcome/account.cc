@@ -196,7 +196,7 @@ void Account::Impl::on_metric(const record::Event& event, core::BytesView body) 
   } else if (meaning == Meaning::shed_request) {
     nodes.on_shed(event.node, samples, totals);
   } else if (members.has(event.peer)) {
-    connections.on_sample(event, meaning, samples, members, now, totals);
+    connections.on_sample(event, *metric, samples, members, now, totals);
   }
 }
 

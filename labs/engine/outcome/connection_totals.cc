@@ -5,12 +5,13 @@
 
 namespace outcome {
 
-void ConnectionTotals::on_sample(const record::Event& event, core::Metric::Meaning meaning,
+void ConnectionTotals::on_sample(const record::Event& event, const core::Metric& metric,
                                  double samples, const Members& members, core::Time now,
                                  Totals& totals) {
   using Meaning = core::Metric::Meaning;
   constexpr std::size_t kMaxConnections = 1024, kMaxOpenBreakers = 65536;
   constexpr double kOpen = 2;
+  const Meaning meaning = metric.meaning;
   const std::pair ends(members.nodes[event.node].group, members.nodes[event.peer].group);
   auto found = first_columns_.find(ends);
   if (found == first_columns_.end()) {
@@ -23,6 +24,11 @@ void ConnectionTotals::on_sample(const record::Event& event, core::Metric::Meani
   if (meaning == Meaning::retry) count_call(event, kRetried, samples, first, totals);
   if (meaning == Meaning::call_time && std::isfinite(event.value))
     totals[first + kAnswerMs] += samples * event.value;
+  if (meaning == Meaning::pool_wait && std::isfinite(event.value)) {
+    totals[first + kHeldBack] += samples;
+    totals[first + kHeldMs] += samples * event.value;
+    awaited_[first] = metric.awaited;
+  }
   if (meaning != Meaning::breaker_state) return;
   if (const auto was_open = open_breakers_.extract({event.node, event.type}))
     count_open_breakers(was_open.mapped(), -1, now, totals);
@@ -90,13 +96,16 @@ std::vector<Connection> ConnectionTotals::between(const Totals::Reading& before,
   std::vector<Connection> connections;
   for (const auto& [ends, first] : first_columns_) {
     const std::uint64_t failed = after.count_since(before, first + kFailed);
-    const Connection connection{.caller = members.group_name(ends.first),
-                                .callee = members.group_name(ends.second),
-                                .calls = after.count_since(before, first + kAnswered) + failed,
-                                .failed = failed,
-                                .retries = after.count_since(before, first + kRetried),
-                                .is_breaker_open = after.count(first + kOpenBreakers) > 0,
-                                .answer_ms = after[first + kAnswerMs] - before[first + kAnswerMs]};
+    Connection connection{.caller = members.group_name(ends.first),
+                          .callee = members.group_name(ends.second),
+                          .calls = after.count_since(before, first + kAnswered) + failed,
+                          .failed = failed,
+                          .retries = after.count_since(before, first + kRetried),
+                          .is_breaker_open = after.count(first + kOpenBreakers) > 0,
+                          .answer_ms = after[first + kAnswerMs] - before[first + kAnswerMs],
+                          .held_back = after.count_since(before, first + kHeldBack),
+                          .held_ms = after[first + kHeldMs] - before[first + kHeldMs]};
+    if (connection.held_back > 0) connection.awaited = awaited_.at(first);
     if (connection.calls + connection.retries > 0 || connection.is_breaker_open)
       connections.push_back(connection);
   }

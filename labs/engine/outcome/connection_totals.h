@@ -13,7 +13,7 @@ namespace outcome {
 class ConnectionTotals {
  public:
   // The event is a metric with a valid node and peer.
-  void on_sample(const record::Event& event, core::Metric::Meaning meaning, double samples,
+  void on_sample(const record::Event& event, const core::Metric& metric, double samples,
                  const Members& members, core::Time now, Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);
   void on_tick(core::Time tick) { leg_totals_.save(tick); }
@@ -31,7 +31,16 @@ class ConnectionTotals {
   std::size_t memory_usage() const { return leg_totals_.memory_usage(); }
 
  private:
-  enum Column : std::size_t { kAnswered, kFailed, kRetried, kOpenBreakers, kAnswerMs, kColumns };
+  enum Column : std::size_t {
+    kAnswered,
+    kFailed,
+    kRetried,
+    kOpenBreakers,
+    kAnswerMs,
+    kHeldBack,
+    kHeldMs,
+    kColumns
+  };
   static constexpr std::size_t kLegColumns = kRetried + 1;
   struct BreakerChange {
     core::Time at{};
@@ -44,6 +53,8 @@ class ConnectionTotals {
   void count_open_breakers(std::size_t column, int more, core::Time now, Totals& totals);
 
   std::map<std::pair<GroupId, GroupId>, std::size_t> first_columns_;  // By caller and callee.
+  std::map<std::size_t, std::string_view>
+      awaited_;  // By first column: what a call has last waited for.
   // By node and metric: the column in which that open breaker is counted.
   std::map<std::pair<core::NodeId, record::NameId>, std::size_t> open_breakers_;
   std::deque<BreakerChange> breaker_changes_;  // The latest.

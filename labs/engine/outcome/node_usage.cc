@@ -20,8 +20,8 @@ void set_fullest(NodeLoad& load, const std::array<double, core::kResourceCount>&
   const core::Resource machine = std::ranges::max(std::array{cpu, disk, network}, {}, share);
   const double most = std::ranges::max(shares);
   load.cpu_share = share(cpu);
-  if (!has_workers && most < kWorthShowing) return;
-  load.utilization = most;
+  load.fullest_share = most;
+  if (has_workers || most >= kWorthShowing) load.utilization = most;
   if (share(machine) > kAsFull * most) load.fullest = machine;
   else if (share(workers) < kAsFull * most) load.fullest = inbox;
 }

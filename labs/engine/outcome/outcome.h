@@ -93,6 +93,10 @@ struct Connection {
   std::uint64_t retries = 0;
   bool is_breaker_open = false;  // At any caller, at the end of the stretch.
   double answer_ms = 0;          // Of all answered calls together.
+  // The calls that have had to wait for their turn at the caller, for how long in all, and for what.
+  std::uint64_t held_back = 0;
+  double held_ms = 0;
+  std::string awaited{};  // "a free session"
   std::vector<Leg>
       legs{};  // In a long run of a large system, those of old stretches are rougher than the totals.
 
@@ -124,9 +128,9 @@ struct NodeLoad {
   // Of its fullest resource, from 0 to 1. Nullopt if it has no workers, and its machine is all but idle.
   std::optional<double> utilization{};
   core::Resource fullest{};
-  double cpu_share = 0;                  // However small.
-  std::uint64_t calls = 0;               // That it has received.
-  std::uint64_t answered = 0, shed = 0;  // Of a node with a queue of requests.
+  double cpu_share = 0, fullest_share = 0;  // However small.
+  std::uint64_t calls = 0;                  // That it has received.
+  std::uint64_t answered = 0, shed = 0;     // Of a node with a queue of requests.
 
   bool is_machine_full() const;
   bool is_overloaded() const;

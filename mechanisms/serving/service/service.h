@@ -128,7 +128,8 @@ class Service {
                  &kFallbacks, &kCompensations, &kOutboxLength, &kWantedNodes, &kMissingNodes,
                  &releases::kRunningVersion, &releases::kRollbacks, &resilience::kIdempotentReplays,
                  &resilience::kIdempotencyConflicts},
-      kAnnouncingMetrics, metrics_of(kUpstream), metrics_of(kCacheUpstream), kScatterMetrics);
+      kAnnouncingMetrics, metrics_of(kUpstream), metrics_of(kCacheUpstream),
+      kSharedUpstreamMetrics);
 
   Service(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);

@@ -39,7 +39,8 @@ class Library {
   using Settings = typename Protocol::Options;
   using Insides = LibraryInsides;
   using Step = core::Step;
-  static constexpr auto& kMetrics = Protocol::kMetrics;
+  static constexpr auto kMetrics =
+      core::concat_metrics(Protocol::kMetrics, std::array{&kSessionWait});
   static constexpr std::size_t kMaxWaiting = 10000;
   static constexpr std::size_t kMaxOrphans = 64;
 
@@ -68,7 +69,7 @@ class Library {
     if (waiting_.size() >= kMaxWaiting) return answer(step, m, no_session_result());
     step.set_timer(LibraryTimer::deadline, ++last_call_, m.timeout);
     if (open_calls() < settings_.max_sessions) start_call(step, last_call_, m);
-    else waiting_.emplace(last_call_, m);
+    else waiting_.emplace(last_call_, WaitingCall{m, step.now});
   }
 
   void on_message(Step& step, core::NodeId from, const typename Protocol::Reply& m) {
@@ -130,6 +131,11 @@ class Library {
   std::vector<Slot> slots_;
 
  private:
+  struct WaitingCall {
+    interfaces::Call call;
+    core::Time since;
+  };
+
   static constexpr bool kSendsItself = requires { &Protocol::send; };
 
   static CallResult no_session_result() {
@@ -143,10 +149,15 @@ class Library {
     return std::ranges::count(servers_, pinned) > 0 ? pinned : core::kNobody;
   }
 
+  const interfaces::Call& end_wait(Step& step, const WaitingCall& waiting) const {
+    step.sample_connection(kSessionWait, servers_.front(), core::to_ms(step.now - waiting.since));
+    return waiting.call;
+  }
+
   void start_waiting_calls(Step& step) {
     while (!waiting_.empty() && open_calls() < settings_.max_sessions) {
       const auto oldest = waiting_.extract(waiting_.begin());
-      start_call(step, oldest.key(), oldest.mapped());
+      start_call(step, oldest.key(), end_wait(step, oldest.mapped()));
     }
   }
 
@@ -215,7 +226,7 @@ class Library {
 
   void give_up(Step& step, std::uint64_t call) {
     if (const auto unsent = waiting_.extract(call))
-      return answer(step, unsent.mapped(), no_session_result());
+      return answer(step, end_wait(step, unsent.mapped()), no_session_result());
     const auto slot = std::ranges::find(slots_, call, &Slot::call);
     if (slot == slots_.end()) return;
     const CallStatus status =
@@ -264,7 +275,7 @@ class Library {
   std::vector<core::NodeId> servers_;
   LibrarySettings settings_;
   std::vector<std::size_t> idle_;  // Of slots_. The last is reused first, so few stay in use.
-  std::map<std::uint64_t, interfaces::Call> waiting_;  // For a session, by their number.
+  std::map<std::uint64_t, WaitingCall> waiting_;  // For a session, by their number.
   std::uint64_t last_call_ = 0;
   std::size_t orphans_ = 0;  // Among slots_. They do not count toward `max_sessions`.
 };

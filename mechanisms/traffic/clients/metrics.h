@@ -20,5 +20,8 @@ inline constexpr core::Metric kRetries{"client_retries_total", Kind::counter, ""
 inline constexpr core::Metric kLatency{"client_latency_ms", Kind::timing, "ms",
                                        "Time from the start of an operation to its response.",
                                        core::BetterDirection::lower};
+inline constexpr core::Metric kSessionWait =
+    core::wait_for("a free session", "client_session_wait_ms",
+                   "How long a call has waited because `max_sessions` others were in flight.");
 
 }  // namespace clients
