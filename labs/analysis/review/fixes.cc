@@ -169,6 +169,9 @@ std::string describe_new_settings(const world::System& before, const world::Syst
     std::vector<std::string> changed;
     for (const auto& [name, value] : group.settings)
       if (setting_of(*old, name) != value) changed.push_back("`" + name + "=" + value + "`");
+    for (const auto& own : group.machine)
+      if (std::ranges::count(old->machine, own) == 0)
+        changed.push_back("`machine." + own.first + "=" + own.second + "`");
     if (!changed.empty())
       sentences += " In " + wording::group(group.name) + ", the fix sets " +
                    strings::join_list(changed) + ".";
