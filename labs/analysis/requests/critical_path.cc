@@ -34,6 +34,7 @@ class PathWalker {
     if (first < last)
       run_.visit(first, last,
                  [&](const Event& e, core::BytesView body) { note_event(row++, e, body); });
+    add_pool_waits();
     if (last_client_step_)
       walk_back(*last_client_step_, trace_.request.at + trace_.request.took, trace_.request.at);
     for (const auto& [hop, cause] : last_subscriber_steps_) {
@@ -73,9 +74,8 @@ class PathWalker {
         if (const Hop& hop = trace_.hops[i];
             hop.is_delivery && hop.to == e.node && hop.ended == e.at)
           last_subscriber_steps_[i] = e.ref;
-    } else if (e.kind == EventKind::metric && is_lock_wait(e.type)) {
-      if (e.at - length_of(e) >= trace_.request.at)
-        lock_waits_[e.ref] = std::max(lock_waits_[e.ref], length_of(e));
+    } else if (e.kind == EventKind::metric) {
+      note_wait(e);
     }
     const bool is_step = e.kind == EventKind::deliver || e.kind == EventKind::timer;
     if (is_step && e.node == trace_.client && row < trace_.request.end &&
@@ -83,11 +83,33 @@ class PathWalker {
       last_client_step_ = e;
   } catch (const core::Malformed&) {}
 
-  bool is_lock_wait(record::NameId name) {
-    const auto [entry, is_new] = lock_metrics_.try_emplace(name);
-    if (const core::Metric* metric = is_new ? catalog::find_metric(run_.name(name)) : nullptr)
-      entry->second = metric->meaning == core::Metric::Meaning::lock_wait;
-    return entry->second;
+  // A step may end the waits of several requests. The longest that can be of this one counts.
+  void note_wait(const Event& sample) {
+    const auto [entry, is_new] = metrics_.try_emplace(sample.type);
+    if (is_new) entry->second = catalog::find_metric(run_.name(sample.type));
+    const core::Metric* const metric = entry->second;
+    const bool is_lock = metric != nullptr && metric->meaning == core::Metric::Meaning::lock_wait;
+    if (metric == nullptr || (!is_lock && metric->meaning != core::Metric::Meaning::pool_wait))
+      return;
+    const Stall wait{.from = sample.at - length_of(sample),
+                     .until = sample.at,
+                     .node = sample.node,
+                     .cause = is_lock ? Cause::lock : Cause::queue,
+                     .awaited = metric->awaited,
+                     .callee = is_lock ? core::kNobody : sample.peer};
+    if (wait.from < trace_.request.at) return;
+    Stall& longest =
+        (is_lock ? lock_waits_ : pool_waits_).try_emplace(sample.ref, wait).first->second;
+    if (wait.from < longest.from) longest = wait;
+  }
+
+  // The end of another call lets this one through, so the chain of causes leaves the request there.
+  void add_pool_waits() {
+    for (const Hop& hop : trace_.hops)
+      if (const auto wait = hop.outlasts_request ? pool_waits_.end()
+                                                 : pool_waits_.find(run_.at(hop.row).event.ref);
+          wait != pool_waits_.end())
+        add(wait->second);
   }
 
   std::optional<Event> event_with_id(std::uint64_t id) const {
@@ -108,8 +130,7 @@ class PathWalker {
   }
 
   void add_step(const Event& step, core::Time released) {
-    if (const auto lock = lock_waits_.find(step.id); lock != lock_waits_.end())
-      add({step.at - lock->second, step.at, step.node, Cause::lock});
+    if (const auto lock = lock_waits_.find(step.id); lock != lock_waits_.end()) add(lock->second);
     if (const auto cpu = computing_.find(step.id); cpu != computing_.end())
       add({step.at, step.at + cpu->second, step.node, Cause::cpu});
     // Its effects wait for the disk or, on a node that has been slowed down, for the step itself.
@@ -167,11 +188,12 @@ class PathWalker {
   std::map<std::tuple<core::NodeId, record::NameId, double>, Setting> armed_;
   // By the event that began a step.
   std::map<std::uint64_t, Setting> rung_;
-  std::map<std::uint64_t, core::Duration> computing_, lock_waits_;
+  std::map<std::uint64_t, core::Duration> computing_;
+  std::map<std::uint64_t, Stall> lock_waits_, pool_waits_;
   std::map<std::pair<core::NodeId, core::NodeId>, Arrival> last_arrivals_;  // By link.
   std::map<std::uint64_t, std::uint64_t> held_behind_;  // A delivery, and the send that led it.
   std::map<core::NodeId, std::vector<Event>> disk_times_;
-  std::map<record::NameId, bool> lock_metrics_;
+  std::map<record::NameId, const core::Metric*> metrics_;
 };
 
 }  // namespace

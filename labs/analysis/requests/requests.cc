@@ -60,43 +60,46 @@ const Hop* active_hop_at(const Trace& trace, core::Time at) {
   return found;
 }
 
-struct Activity {
-  Cause cause;
-  std::string text;
-  core::NodeId node = core::kNobody;  // That it waits for.
-};
-
-Activity activity_of(const Stall& stall, const core::NodeNames& names) {
-  const char* const words = stall.cause == Cause::lock   ? "waiting for a lock at "
-                            : stall.cause == Cause::disk ? "at the disk of "
-                            : stall.awaits_core          ? "waiting for the CPU of "
-                                                         : "on the CPU of ";
-  return {stall.cause, words + names.of(stall.node), stall.node};
+Activity activity_of(const Stall& stall) {
+  const std::string words = !stall.awaited.empty()
+                                ? "waiting for " + std::string(stall.awaited) + " at"
+                            : stall.cause == Cause::lock ? "waiting for a lock at"
+                            : stall.cause == Cause::disk ? "at the disk of"
+                            : stall.awaits_core          ? "waiting for the CPU of"
+                                                         : "on the CPU of";
+  return {.cause = stall.cause,
+          .words = words,
+          .node = stall.node,
+          .is_contended =
+              stall.awaits_core || stall.cause == Cause::lock || stall.cause == Cause::queue,
+          .callee = stall.callee};
 }
 
 // What a request is doing at this time. `there`: see active_hop_at().
-Activity activity_at(const Trace& trace, const Hop* there, core::Time at,
-                     const core::NodeNames& names) {
+Activity activity_at(const Trace& trace, const Hop* there, core::Time at) {
   if (there != nullptr && at < there->arrived + there->waited)
-    return {Cause::queue, "in the queue of " + names.of(there->to), there->to};
+    return {
+        .cause = Cause::queue, .words = "in the queue of", .node = there->to, .is_contended = true};
   for (const Stall& stall : trace.stalls)
     if (stall.delivery == timeline::kNone && stall.from <= at && at < stall.until)
-      return activity_of(stall, names);
+      return activity_of(stall);
   const core::NodeId node = there == nullptr ? trace.client : there->to;
   bool is_under_way = there == nullptr;
   for (const Hop& hop : trace.hops) {
     if (at < hop.asked - hop.held || at >= hop.ended) continue;
     const bool own_call = hop.from == node && hop.message.empty();
-    if (at < hop.asked && own_call) return {Cause::callee, "backing off", hop.to};
+    if (at < hop.asked && own_call)
+      return {.cause = Cause::callee, .words = "backing off", .node = hop.to, .names_node = false};
     const bool in_vain =
         own_call && (hop.end == Hop::HopOutcome::silent || hop.end == Hop::HopOutcome::lost);
     if (at < hop.asked) continue;
     if (in_vain || (hop.awaited && hop.arrived <= at && at < hop.replied))
-      return {Cause::callee, "waiting for " + names.of(hop.to), hop.to};
+      return {Cause::callee, "waiting for", hop.to};
     is_under_way = is_under_way || own_call || hop.awaited;
   }
-  if (is_under_way) return {Cause::network, "in the network"};
-  return {Cause::callee, "at " + names.of(node), node};
+  if (is_under_way)
+    return {.cause = Cause::network, .words = "in the network", .names_node = false};
+  return {Cause::callee, "at", node};
 }
 
 template <class Key>
@@ -111,23 +114,25 @@ std::vector<std::pair<Key, core::Duration>> sort_by_duration(
 // Where the time between two moments has gone.
 struct Breakdown {
   Trace::Division division{};
-  std::map<core::NodeId, core::Duration> places{}, waits{};
-  std::map<std::string, core::Duration> activities{};
+  std::map<core::NodeId, core::Duration> places{};
+  std::map<Activity, core::Duration> activities{};
 
   void add(const Activity& activity, core::NodeId place, core::Duration time) {
     division[static_cast<std::size_t>(activity.cause)] += time;
     places[place] += time;
-    waits[activity.node] += time;
-    activities[activity.text] += time;
+    activities[activity] += time;
   }
 
   // The three largest: ": 61 % in the queue of S2, 18 % on the CPU of S2".
-  std::string text() const {
+  std::string text(const core::NodeNames& names) const {
+    std::map<std::string, core::Duration> phrases;
+    for (const auto& [activity, time] : activities)
+      phrases[activity.words + (activity.names_node ? " " + names.of(activity.node) : "")] += time;
     const double whole =
         core::to_ms(std::accumulate(division.begin(), division.end(), core::Duration{}));
     std::string text;
     std::size_t listed = 0;
-    for (const auto& [activity, time] : sort_by_duration(activities)) {
+    for (const auto& [activity, time] : sort_by_duration(phrases)) {
       const int percent = whole > 0 ? static_cast<int>(100 * (core::to_ms(time) / whole)) : 0;
       if (listed == 3 || percent < 1) break;
       text += (listed++ == 0 ? ": " : ", ") + std::to_string(percent) + " % " + activity;
@@ -136,8 +141,7 @@ struct Breakdown {
   }
 };
 
-Breakdown break_down(const Trace& trace, core::Time from, core::Time until,
-                     const core::NodeNames& names) {
+Breakdown break_down(const Trace& trace, core::Time from, core::Time until) {
   std::set<core::Time> moments{from, until};
   const auto add_moments = [&](std::initializer_list<core::Time> times) {
     for (const core::Time at : times)
@@ -151,15 +155,14 @@ Breakdown break_down(const Trace& trace, core::Time from, core::Time until,
   Breakdown breakdown;
   for (auto at = moments.begin(), next = std::next(at); next != moments.end(); at = next++) {
     const Hop* const hop = active_hop_at(trace, *at);
-    breakdown.add(activity_at(trace, hop, *at, names), hop == nullptr ? core::kNobody : hop->to,
+    breakdown.add(activity_at(trace, hop, *at), hop == nullptr ? core::kNobody : hop->to,
                   *next - *at);
   }
   return breakdown;
 }
 
 // A subscriber's work on a message is like that on a request, which the topic has made.
-Breakdown break_down_delivery(const Trace& trace, std::size_t delivery,
-                              const core::NodeNames& names) {
+Breakdown break_down_delivery(const Trace& trace, std::size_t delivery) {
   const Hop& first = trace.hops[delivery];
   Trace part{.request = {},
              .client = first.from,
@@ -176,8 +179,9 @@ Breakdown break_down_delivery(const Trace& trace, std::size_t delivery,
   }
   for (const Stall& stall : trace.stalls)
     if (stall.delivery == delivery) part.stalls.emplace_back(stall).delivery = timeline::kNone;
-  Breakdown breakdown = break_down(part, first.arrived, first.ended, names);
-  breakdown.add({Cause::queue, "in the topic"}, first.from, first.held);
+  Breakdown breakdown = break_down(part, first.arrived, first.ended);
+  breakdown.add({.cause = Cause::queue, .words = "in the topic", .names_node = false}, first.from,
+                first.held);
   return breakdown;
 }
 
@@ -205,12 +209,11 @@ void link_to_parent(const std::vector<Hop>& hops, Hop& hop) {
 
 // Sets the shares, the divisions and the sentence.
 void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
-  const Breakdown own =
-      break_down(trace, trace.request.at, trace.request.at + trace.request.took, names);
+  const Breakdown own = break_down(trace, trace.request.at, trace.request.at + trace.request.took);
   trace.shares = sort_by_duration(own.places);
-  trace.waits = own.waits;
+  trace.activities = own.activities;
   trace.division = own.division;
-  trace.sentence = strings::format_duration(trace.request.took) + own.text();
+  trace.sentence = strings::format_duration(trace.request.took) + own.text(names);
   const Hop* last = nullptr;
   for (const Hop& hop : trace.hops)
     if (hop.end == Hop::HopOutcome::processed && (last == nullptr || hop.ended > last->ended))
@@ -219,9 +222,9 @@ void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
     trace.sentence += "; " + names.of(last->to) + " processed it after " +
                       strings::format_duration(last->ended - trace.request.at);
   if (last != nullptr && last->is_delivery) {
-    const Breakdown later = break_down_delivery(trace, last - trace.hops.data(), names);
+    const Breakdown later = break_down_delivery(trace, last - trace.hops.data());
     trace.message_division = later.division;
-    trace.sentence += later.text();
+    trace.sentence += later.text(names);
   }
   if (!trace.reason.empty()) trace.sentence += "; it failed: " + trace.reason;
 }

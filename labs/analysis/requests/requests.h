@@ -96,6 +96,20 @@ struct Stall {
   Cause cause{};
   bool awaits_core = false;                // For the CPU: it does not have it yet.
   std::size_t delivery = timeline::kNone;  // The hop whose message it holds up, if not the request.
+  // For a call that waits for its turn at the caller: "a free session", and a node of its callee.
+  std::string_view awaited{};
+  core::NodeId callee{};
+};
+
+// One way in which a request spends its time.
+struct Activity {
+  Cause cause{};
+  std::string words{};                // "in the queue of", "in the network"
+  core::NodeId node = core::kNobody;  // That it waits for.
+  bool names_node = true;             // After the words.
+  bool is_contended = false;          // Other requests are in its way.
+  core::NodeId callee{};              // As in Stall.
+  friend auto operator<=>(const Activity&, const Activity&) = default;
 };
 
 struct Trace {
@@ -109,9 +123,8 @@ struct Trace {
   std::vector<std::pair<core::NodeId, core::Duration>> shares;
   std::string
       sentence;  // "1.52 s: 61 % in the queue of S2, 18 % on the CPU of S2, 12 % backing off"
-  std::string reason{};  // Where and why it failed, if it did.
-  // The same time as in `shares`, by the node that it has waited for. kNobody: any link.
-  std::map<core::NodeId, core::Duration> waits{};
+  std::string reason{};                             // Where and why it failed, if it did.
+  std::map<Activity, core::Duration> activities{};  // The same time as in `shares`.
   // Only from trace_request(). Where they overlap, the first counts.
   std::vector<Stall> stalls{};
   // By Cause. Each adds up to its time: the request's, and that from its message's arrival at

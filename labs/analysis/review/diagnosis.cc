@@ -198,7 +198,7 @@ std::vector<std::string> other_saturated_groups(const LoadResult& load) {
 }
 
 // For a request that has spent most of its time in the network.
-std::string describe_distance(const SlowRequest& slow) {
+std::string describe_distance(const SlowRequests& slow) {
   const auto end = [&](const record::NodeInfo& node) {
     const std::string name = wording::group(node.group);
     if (slow.caller.location.region == slow.callee.location.region) return name;
@@ -209,22 +209,77 @@ std::string describe_distance(const SlowRequest& slow) {
          (from == to ? "the nodes of " : from + " and ") + to + ".";
 }
 
-// A request has spent most of its time in a queue, although the node has room on average.
-Cause diagnose_brief_queues(const LoadResult& load, const SlowRequest& slow) {
+// Requests spend most of their time in a queue, although the node has room on average.
+Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
   const std::string group = slow.slowest_group();
-  if (slow.disk_share > 0.1 && !group.empty() && holds_data(*load.system.find(group)))
+  if (slow.share_of(requests::Cause::disk) > 0.1 && holds_data(*load.system.find(group)))
     return {.weakness = {Type::bottleneck, group,
-                         "Requests queue for the disk of " + wording::group(group) +
-                             ". One slow request takes " + slow.breakdown + ".",
+                         "The slowest requests queue for the disk of " + wording::group(group) +
+                             ". " + slow.breakdown(),
                          load.point.run}};
-  return {.weakness =
-              {Type::bottleneck, group,
-               "Requests queue at " + wording::group(group) +
-                   " whenever slow requests, a timer or a burst take all workers of a node. One "
-                   "slow request takes " +
-                   slow.breakdown + ".",
-               load.point.run},
-          .needs_workers = true};
+  return {
+      .weakness = {Type::bottleneck, group,
+                   "Requests queue at " + wording::group(group) +
+                       " whenever slow requests, a timer or a burst take all workers of a node. " +
+                       slow.breakdown(),
+                   load.point.run},
+      .needs_workers = true};
+}
+
+// A leader is meant to be busier than its followers.
+bool is_hot_spot(const LoadResult& load) {
+  return load.busiest.group_utilization < std::min(kComfortable, 0.7 * load.busiest.utilization) &&
+         load.system.find(load.busiest.group)->kind->works;
+}
+
+Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) {
+  const Busiest& busiest = load.busiest;
+  const bool is_hot = is_hot_spot(load);
+  return {.weakness = {is_hot ? Type::hot_spot : Type::bottleneck, busiest.group,
+                       "The slowest requests queue for the " + core::text(busiest.resource) +
+                           " of " + (is_hot ? "one node of " : "") + wording::group(busiest.group) +
+                           ", which is " + wording::percent(busiest.utilization) + " busy" +
+                           (is_hot ? ", while the group is " +
+                                         wording::percent(busiest.group_utilization) + " busy."
+                                   : ".") +
+                           breakdown + describe_held_workers(load),
+                       load.point.run},
+          .growth = busiest.utilization / 0.45};
+}
+
+// Its callee has room, or that would be the cause.
+Cause diagnose_full_pool(const std::string& callee, const std::string& sentence,
+                         const Evidence& run) {
+  return {.weakness = {Type::full_pool, callee,
+                       sentence + " Let that connection have more calls in flight.", run}};
+}
+
+bool is_met_without(double share, const SlowRequests& slow, const Design& design) {
+  return slow.mean_ms * (1 - share) <=
+         core::to_ms(design.requirements.latency.value_or(Requirements::Latency{}).limit);
+}
+
+// Whether requests queue at the busiest group, and that takes most of their time or decides the verdict.
+bool is_queue_decisive(const SlowRequests& slow, const LoadResult& load, const Design& design) {
+  double queued = 0;
+  for (const SlowRequests::Part& part : slow.parts)
+    if (part.group == load.busiest.group && part.activity.cause != requests::Cause::lock &&
+        (part.activity.is_contended || part.activity.cause == requests::Cause::disk))
+      queued += part.share;
+  return queued > 0.1 &&
+         (slow.slowest_group() == load.busiest.group || is_met_without(queued, slow, design));
+}
+
+// Null unless calls wait for their turn for so long that the tail would be short enough without any queue.
+const SlowRequests::Part* decisive_pool(const SlowRequests& slow, const LoadResult& load,
+                                        const Design& design) {
+  const SlowRequests::Part* const wait = slow.longest_contention();
+  return wait != nullptr && !wait->callee.empty() &&
+                 busiest_in(load.outcome, wait->callee).utilization < kNearlyFull &&
+                 (wait->share > 0.5 ||
+                  (wait->share > 0.05 && is_met_without(slow.contended_share(), slow, design)))
+             ? wait
+             : nullptr;
 }
 
 Cause diagnose_backlog(const LoadResult& load) {
@@ -234,7 +289,10 @@ Cause diagnose_backlog(const LoadResult& load) {
   const double processed = load.outcome.per_second(behind.processed);
   std::string sentence = load.occasion + ", the backlog of " + wording::group(subscriber.name) +
                          " grows. " + "Messages arrive at " + wording::rate(published) +
-                         ", and are processed at " + wording::rate(processed) + ".";
+                         ", and are processed " +
+                         (wording::rate(processed) == wording::rate(published)
+                              ? "a little more slowly."
+                              : "at " + wording::rate(processed) + ".");
   const world::Group& hop = slowest_hop(load, subscriber);
   std::string group = subscriber.name;
   const Busiest own = busiest_in(load.outcome, group), callee = busiest_in(load.outcome, hop.name);
@@ -265,6 +323,17 @@ Cause diagnose_backlog(const LoadResult& load) {
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
+  if (const outcome::Connection& calls = load.pool.calls;
+      calls.held_ms > calls.answer_ms / 2 && load.lock.utilization < kNearlyFull &&
+      slowest_hop(load, *load.system.find(calls.callee), /*counts_failures=*/false).name ==
+          calls.callee &&
+      !load.system.find(calls.callee)->contract.offer.is_lock() &&
+      load.contended_store != calls.callee)
+    return diagnose_full_pool(
+        calls.callee,
+        load.occasion + ", " + load.pool.clause() +
+            (fails ? ", and " + load.failures.clause() + "." : ", and those waits keep growing."),
+        load.point.load_run);
   const world::Group& hop = load.lock.utilization >= kNearlyFull
                                 ? *load.system.find(load.lock.group)
                                 : slowest_hop(load, failing_users(load));
@@ -356,6 +425,19 @@ Causes diagnose_duplicates(const LoadResult& load) {
   return causes;
 }
 
+// No budget applies to what a client library repeats by itself.
+std::string advice_for_storm(const LoadResult& load) {
+  double repeated = 0;
+  for (const core::NodeId node : nodes_of(load.system, load.busiest.group))
+    if (load.outcome.nodes[node - 1].has_library) repeated += load.usage.nodes[node].retries;
+  for (const outcome::Connection& calls : load.outcome.connections)
+    if (calls.callee == load.busiest.group) repeated -= 2 * static_cast<double>(calls.retries);
+  return repeated > 0 ? " The client library of " + wording::group(load.busiest.group) +
+                            " repeats slow calls. Raise `attempt_timeout` on the connections to "
+                            "it, or give it more headroom."
+                      : " Give retries a budget, or shed load.";
+}
+
 Cause diagnose_overload(const LoadResult& load) {
   const Busiest& busiest = load.busiest;
   const std::string at = load.occasion + ", ", name = wording::group(busiest.group);
@@ -392,8 +474,7 @@ Cause diagnose_overload(const LoadResult& load) {
                              "slow or distant broker.",
                          run}};
   if (busiest.utilization < kNearlyFull) return diagnose_errors(load);
-  // A leader is meant to be busier than its followers.
-  if (busiest.group_utilization < kComfortable && load.system.find(busiest.group)->kind->works)
+  if (is_hot_spot(load))
     return {.weakness = {Type::hot_spot, busiest.group,
                          at + full_resource(busiest, "one node of " + name) +
                              ", while the group is " + wording::percent(busiest.group_utilization) +
@@ -420,22 +501,19 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
       !load.point.holds && (!load.queue.subscription || load.failures.are_too_many());
   if (is_overloaded || std::isinf(load.point.tail_ms)) return diagnose_overload(load);
   const LoadPoint& point = load.point;
-  std::optional<SlowRequest> slow = trace_slow_request(runner, design, load);
-  const bool is_too_slow =
-      slow && slow->took > design.requirements.latency.value_or(Requirements::Latency{}).limit;
-  const std::string example = is_too_slow ? " One slow request takes " + slow->breakdown + "." : "";
+  const std::optional<SlowRequests> slow = trace_slow_requests(runner, design, load);
+  const std::string example = slow ? " " + slow->breakdown() : "";
+  if (const SlowRequests::Part* const pool = slow ? decisive_pool(*slow, load, design) : nullptr)
+    return diagnose_full_pool(pool->callee,
+                              "The slowest requests wait for their turn to call " +
+                                  wording::group(pool->callee) + "." + example,
+                              point.run);
   // The busiest group may hold nobody up. Between regions, a queue must be long to matter.
   if (load.busiest.resource != core::Resource::inbox &&
       point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
-      (!slow ||
-       (slow->shares[point.busiest] > std::max(0.1, slow->shares[slow->slowest_group()] / 2) &&
-        slow->queued_share > 0.15)))
-    return {.weakness = {Type::bottleneck, point.busiest,
-                         "Requests queue at " + wording::group(point.busiest) + ", which is " +
-                             wording::percent(point.utilization) + " busy." + example,
-                         point.run},
-            .growth = point.utilization / 0.45};
-  if (slow && slow->queued_share > 0.5 && !slow->shares.empty())
+      (!slow || is_queue_decisive(*slow, load, design)))
+    return diagnose_busy_group(load, example);
+  if (slow && slow->share_of(requests::Cause::queue) > 0.5 && !slow->slowest_group().empty())
     return diagnose_brief_queues(load, *slow);
   // The means of the connections say little about a rare request, so a trace comes first, and
   // then its own steps.
@@ -447,17 +525,20 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   std::set<std::string> stores = stores_behind(load.system, hop);
   for (const world::Group& group : load.system.groups)
     if (is_cache(group)) stores.insert(group.name);
-  std::string where = "The slowest requests wait for " + awaited(hop) + ".";
-  if (slow && traced == nullptr && !slow->callee.group.empty()) where = describe_distance(*slow);
-  else if (const world::Group& lock = slowest_hop(load, hop);
-           slow && slow->locked_share > 0.5 && lock.contract.offer.is_lock())
-    where = "The slowest requests wait for " + awaited(lock) + "." +
-            describe_wait(load.system, hop, lock);
-  else if (is_users(hop))
+  std::string where = "The slowest requests wait for " + awaited(hop) + ".", reason;
+  if (slow && traced == nullptr && !slow->callee.group.empty()) {
+    where = describe_distance(*slow);
+  } else if (const world::Group& lock = slowest_hop(load, hop);
+             slow && slow->share_of(requests::Cause::lock) > 0.5 && lock.contract.offer.is_lock()) {
+    where = "The slowest requests wait for " + awaited(lock) + ".";
+    reason = describe_wait(load.system, hop, lock);
+  } else if (is_users(hop)) {
     where = "The slowest requests spend their time between the users and the servers.";
-  else if (const world::Group& users = slow_users(load); std::ranges::count(users.to, hop.name) > 0)
-    where += describe_wait(load.system, users, hop);
-  return {.weakness = {Type::slow_path, hop.name, where + example, point.run},
+  } else if (const world::Group& users = slow_users(load);
+             std::ranges::count(users.to, hop.name) > 0) {
+    reason = describe_wait(load.system, users, hop);
+  }
+  return {.weakness = {Type::slow_path, hop.name, where + example + reason, point.run},
           .suspects = {stores.begin(), stores.end()}};
 }
 

@@ -23,7 +23,9 @@ Causes diagnose_data(const Design& design);
 // search hits the moment between the two.
 Causes diagnose_dual_writes(const world::System& system);
 Causes diagnose_duplicates(const LoadResult& load);  // Of messages, without any fault.
-Cause diagnose_overload(const LoadResult& load);     // One that does not hold.
+// For a system that stays down: which retries to stop. It begins with a space.
+std::string advice_for_storm(const LoadResult& load);
+Cause diagnose_overload(const LoadResult& load);  // One that does not hold.
 Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load);
 Cause diagnose_staleness(const world::System& system, const Finding& search);
 }  // namespace review

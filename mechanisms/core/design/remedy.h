@@ -32,10 +32,11 @@ enum class Weakness : std::uint8_t {
   lost_update,
   dual_write,
   broken_rule,
-  late_fallback
+  late_fallback,
+  full_pool
 };
 constexpr auto names(Weakness) {
-  return std::array<std::string_view, 23>{
+  return std::array<std::string_view, 24>{
       "bottleneck",     "hot spot",       "backlog",
       "errors",         "slow path",      "single point of failure",
       "slow failover",  "no headroom",    "one zone",
@@ -43,7 +44,7 @@ constexpr auto names(Weakness) {
       "stale reads",    "retry storm",    "needs its cache",
       "cascade",        "double failure", "too much data",
       "doubled effect", "lost update",    "dual write",
-      "broken rule",    "late fallback"};
+      "broken rule",    "late fallback",  "full pool"};
 }
 using Weaknesses = EnumSet<Weakness>;
 

@@ -391,11 +391,11 @@ Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group) {
   Busiest busiest{.group = group};
   for (const outcome::NodeLoad& node : outcome.nodes) {
     if (node.group != group) continue;
-    const double utilization = node.utilization.value_or(node.cpu_share);
+    const double utilization = node.utilization.value_or(node.fullest_share);
     busiest.group_utilization += utilization / nodes;
     if (utilization < busiest.utilization) continue;
     busiest.utilization = utilization;
-    busiest.resource = node.utilization ? node.fullest : core::Resource::cpu;
+    busiest.resource = utilization > 0 ? node.fullest : core::Resource::cpu;
   }
   return busiest;
 }
@@ -417,6 +417,29 @@ Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcom
       busiest = {.group = calls.callee, .utilization = utilization};
   }
   return busiest;
+}
+
+FullestPool fullest_pool(const outcome::Outcome& outcome) {
+  FullestPool fullest;
+  for (const outcome::Connection& calls : outcome.connections) {
+    const double share =
+        static_cast<double>(calls.held_back) / static_cast<double>(calls.calls + 1);
+    if (share > fullest.held_share) fullest = {calls, std::min(share, 1.0)};
+  }
+  std::set<core::NodeId> callers;
+  for (const outcome::Leg& leg : fullest.calls.legs) callers.insert(leg.caller);
+  if (fullest.held_share < 0.1 || callers.empty()) return fullest;
+  // In M/M/c, u / (1 - u) calls arrive during the mean wait of those that wait.
+  const double arrivals = outcome.per_second(fullest.calls.calls) /
+                          static_cast<double>(callers.size()) * fullest.calls.held_ms / 1000 /
+                          static_cast<double>(fullest.calls.held_back);
+  fullest.utilization = std::max(fullest.held_share, arrivals / (1 + arrivals));
+  return fullest;
+}
+
+std::string FullestPool::clause() const {
+  return wording::percent(held_share) + " of the calls from " + wording::group(calls.caller) +
+         " to " + wording::group(calls.callee) + " wait for " + calls.awaited;
 }
 
 Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome) {

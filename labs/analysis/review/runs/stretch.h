@@ -85,4 +85,14 @@ Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome)
 // In the second in which most requests have failed.
 Busiest busiest_while_failing(const Experiment& experiment, const outcome::Outcome& outcome);
 
+// The connection whose calls must most often wait for their turn at the caller.
+struct FullestPool {
+  outcome::Connection calls{};
+  double held_share = 0;
+  double utilization = 0;  // An estimate, from their waits. 0 if few wait.
+
+  std::string clause() const;  // "69 % of the calls from `api` to `db` wait for a free session"
+};
+FullestPool fullest_pool(const outcome::Outcome& outcome);
+
 }  // namespace review

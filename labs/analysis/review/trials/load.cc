@@ -73,10 +73,6 @@ bool is_improving(const LoadResult& before, const LoadResult& now) {
          (has_caches(now.system) && now.tail.ms < 0.9 * before.tail.ms);
 }
 
-double fullest_queue(const LoadResult& load) {
-  return std::min(std::max(load.busiest.utilization, load.lock.utilization), kSaturated);
-}
-
 // A queue forgets its past after about 1 / (1 - utilization)^2 requests (Whitt, Planning Queueing
 // Simulations, 1989).
 double count_memories(const LoadResult& load) {
@@ -95,14 +91,6 @@ bool has_precise_tail(const LoadResult& load) {
   const double memories = count_memories(load);
   return memories > 5000 ||
          (memories > 500 && load.tail.relative_error < 0.045 && error_of_queue(load) < 0.07);
-}
-
-// Once a queue is too long, it stays so for a while. Returns whether the load holds, or may only seem not to.
-bool allow_for_bursts(LoadResult& load) {
-  if (fullest_queue(load) <= kQueuesUp || load.busiest.utilization >= kSaturated)
-    return load.point.holds;
-  load.failures = worst_failures(load.outcome, 2 / (1 - fullest_queue(load)));
-  return load.point.holds || (!load.failures.is_certain && !load.queue.rises());
 }
 
 bool is_stable(const LoadResult& load, const Effort& effort) {
@@ -266,6 +254,19 @@ double tolerated_share(const Design& design) {
   return std::min(1 / requests_for(design, 1), 1 - design.requirements.availability.value_or(0));
 }
 
+double fullest_queue(const LoadResult& load) {
+  return std::min(
+      std::max({load.busiest.utilization, load.lock.utilization, load.pool.utilization}),
+      kSaturated);
+}
+
+bool allow_for_bursts(LoadResult& load) {
+  if (fullest_queue(load) <= kQueuesUp || load.busiest.utilization >= kSaturated)
+    return load.point.holds;
+  load.failures = worst_failures(load.outcome, 2 / (1 - fullest_queue(load)));
+  return load.point.holds || (!load.failures.is_certain && !load.queue.rises());
+}
+
 bool fails_for_certain(const LoadResult& load) {
   return (load.failures.are_too_many() && load.failures.is_certain) || load.queue.grows() ||
          !load.refusing_broker.empty();
@@ -363,6 +364,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.lock = busiest_lock(load.system, load.outcome);
+  load.pool = fullest_pool(load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.disks = experiment.disk_shares();

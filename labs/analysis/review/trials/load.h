@@ -19,6 +19,7 @@ struct LoadResult {
   Tail tail{};
   QueueTrend queue{};
   Busiest busiest{}, lock{};
+  FullestPool pool{};
   Busiest busiest_in_outage{};  // If too many requests fail, and no node is full on average.
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
@@ -48,6 +49,11 @@ struct LoadResult {
 
 // Whether it holds the load, and is fast enough.
 bool is_good(const LoadPoint& point, const Design& design);
+// The highest utilization of a node, a lock or a pool.
+double fullest_queue(const LoadResult& load);
+// Once a queue is too long, it stays so for a while, and so its failures say less than their number suggests.
+// Returns whether the load holds, or may only seem not to.
+bool allow_for_bursts(LoadResult& load);
 // Too many requests fail, or a queue grows, beyond what chance explains.
 bool fails_for_certain(const LoadResult& load);
 // Whether the latency is missed if that share of the time is like `during`, and the rest like `calm`.

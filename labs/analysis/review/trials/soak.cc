@@ -3,6 +3,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/runs/census.h"
@@ -493,8 +494,7 @@ Doubt gap_in_cold_start(Runner& runner, const Design& design, const world::Syste
                                 : "But that is if the users come after the servers are ready. ") +
               wording::time(load.outcome.from - core::kStart) + " after a cold start, " +
               load.failures.clause() + wording::because(load.failures.requests.reason) +
-              (is_cached ? " Let the group behind the cache shed load."
-                         : " Give retries a budget, or shed load."),
+              (is_cached ? " Let the group behind the cache shed load." : advice_for_storm(load)),
           load.point.run};
 }
 
@@ -541,8 +541,8 @@ Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadRe
     return {};
   return {"But chance alone may build a queue of " + wording::time(wait) +
               (seems_idle ? "" : " at " + wording::group(run.point.busiest)) +
-              ". Long after such a burst, " + after.failures.clause() +
-              ". Give retries a budget, or shed load.",
+              ". Such a burst does not pass: long after it, " + after.failures.clause() + "." +
+              advice_for_storm(after),
           after.point.run};
 }
 

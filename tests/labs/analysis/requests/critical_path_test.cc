@@ -84,6 +84,20 @@ TEST_F(Divided, ALineOfRequestsWaitsForAWorkerOrForACore) {
   EXPECT_NE(sentence.find("waiting for the CPU of s-1"), sentence.npos) << sentence;
 }
 
+TEST_F(Divided, ACallWaitsForItsTurnAtItsCaller) {
+  const auto limited_by = [](const std::string& limit) {
+    return users_of("{ name = 's', kind = 'service', on.view = ['db.get'], settings.to.db = { " +
+                        limit + " } }, { name = 'db', kind = 'replica', count = 1 }",
+                    "rate = 0, sessions = 20, think = '0s'", "5ms");
+  };
+  EXPECT_GT(share_of(requests::Cause::queue, limited_by("max_sessions = 1")), 0.8);
+  EXPECT_NE(sentence.find("waiting for a free session at s-1"), sentence.npos) << sentence;
+  EXPECT_GT(share_of(requests::Cause::queue,
+                     limited_by("use_bulkhead = true, bulkhead = { calls = 1, wait = '1s' }")),
+            0.8);
+  EXPECT_NE(sentence.find("waiting for a bulkhead slot at s-1"), sentence.npos) << sentence;
+}
+
 TEST_F(Divided, HandlersWaitForEachOthersLock) {
   EXPECT_GT(
       share_of(

@@ -1,4 +1,6 @@
 // A missed requirement names the place where the time has gone, and not the caller that waits for it.
+#include <regex>
+
 #include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/trials/load.h"
 #include "labs/output/review/tables.h"
@@ -55,6 +57,68 @@ TEST(NamedCause, IsWhatBusyWorkersWaitFor) {
       quick_review(small_design("", api("on.pay = 'wait 200ms; bank.charge'") + bank, {}));
   EXPECT_TRUE(program::has(summary_of(busy), "all workers of `api`")) << summary_of(busy);
   EXPECT_FALSE(program::has(summary_of(busy), "wait for")) << summary_of(busy);
+}
+
+TEST(NamedCause, IsAFullPoolAndNotTheIdleCalleeBehindIt) {
+  const std::string groups =
+      api("settings.workers = 200, on.view = 'rates.quote', settings.to.rates = { use_bulkhead = "
+          "true, "
+          "bulkhead = { calls = 2, wait = '1s' } }") +
+      service("rates", "settings.workers = 200, on.quote = 'wait exponential(20ms)'");
+  EXPECT_TRUE(ends_as(Status::missed, "waiting for a bulkhead slot at `api`",
+                      small_design("", groups, {{"load", "160/s"}, {"latency", "p99 < 120ms"}})));
+  EXPECT_TRUE(ends_as(Status::missed, "from `api` to `rates` wait for a bulkhead slot",
+                      small_design("", groups, {{"load", "220/s"}})));
+  EXPECT_TRUE(ends_as(Status::met, "wait for a bulkhead slot",
+                      small_design("", groups, {{"load", "160/s"}})));
+}
+
+TEST(NamedCause, IsAShortWaitForASessionIfTheRestWouldBeFastEnough) {
+  const Report report =
+      quick_review(small_design("",
+                                api("place = ['eu-west-1'], on.page = 'db.get a; db.get b; db.get "
+                                    "c', settings.to.db.max_sessions = 12") +
+                                    "{ name = 'db', kind = 'database', place = ['us-east-1'] }",
+                                {{"latency", "p99 < 280ms"}, {"users", "Ireland"}}),
+                   /*tries_fixes=*/true);
+  EXPECT_TRUE(program::has(summary_of(report), "waiting for a free session at `api`"))
+      << summary_of(report);
+  EXPECT_TRUE(program::has(summary_of(report), "Fix: Let more calls to `db` run at a time"))
+      << summary_of(report);
+}
+
+TEST(NamedCause, IsOneHotShardAndNotItsGroup) {
+  EXPECT_TRUE(ends_as(Status::missed, "of one node of `index`",
+                      small_design("keys = { count = 1000, skew = 1.4 }",
+                                   api("settings.workers = 100, on.view = 'index.find-one {key}'") +
+                                       service("index",
+                                               "shards = 4, count = 1, settings.workers = 1, "
+                                               "on.find-one = 'work exponential(5ms)'"),
+                                   {{"load", "220/s"}, {"latency", "p99 < 60ms"}})));
+}
+
+// In M/M/10 at 90 %, the requests at the 99th percentile have spent 52 % of their time in the queue.
+TEST(NamedCause, IsTheMeanOfManySlowRequests) {
+  for (const char* seed : {"1", "2", "3"}) {
+    const std::string summary = summary_of(quick_review(small_design(
+        "", service("api", "settings.workers = 10, on.pay = 'wait exponential(100ms)'"),
+        {{"load", "90/s"}, {"latency", "p99 < 450ms"}}, {{"seed", seed}})));
+    std::smatch share;
+    ASSERT_TRUE(std::regex_search(summary, share,
+                                  std::regex(R"((\d+) % (of their time )?in the queue of `api`)")))
+        << summary;
+    EXPECT_NEAR(std::stod(share[1]), 52, 25) << summary;
+    EXPECT_TRUE(program::has(summary, "queue for the workers of `api`")) << summary;
+  }
+}
+
+TEST(BusiestGroup, IsAStoreWhoseDiskIsAlmostIdle) {
+  EXPECT_TRUE(ends_as(Status::met, "with `db`",
+                      small_design("",
+                                   api("settings.workers = 100, on.view = 'work 1ms; db.get'") +
+                                       "{ name = 'db', kind = 'database', count = 1, data = "
+                                       "'800GB', machine.page_read = '10ms' }",
+                                   {{"load", "7/s"}})));
 }
 
 TEST(NamedCause, IsASlowDiskEvenBehindABusyCaller) {

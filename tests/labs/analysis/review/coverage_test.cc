@@ -280,10 +280,10 @@ TEST(NamedCause, IsTheResourceWhereTheTimeWent) {
   const Entries fast{{"load", "10/s"}, {"latency", "99 % under 15 ms"}};
   const std::string saving = api("on.save = 'db.put'");
   EXPECT_TRUE(
-      ends_as(Status::missed, "% at the disk of",
+      ends_as(Status::missed, "of their time at the disk of `db`",
               small_design("", saving + "{ name = 'db', kind = 'database', machine.sync = '20ms' }",
                            fast)));
-  EXPECT_TRUE(ends_as(Status::missed, "% on the CPU of",
+  EXPECT_TRUE(ends_as(Status::missed, "of their time on the CPU of `api`",
                       small_design("", api("on.view = 'work 30ms'"), fast)));
   Design narrow = small_design("value_bytes = '20kB'", api("on.save = 'work 1ms'"), {});
   narrow.system.link.bandwidth = 500'000;

@@ -486,7 +486,8 @@ TEST(ReviewedFix, NamesTheSameSettingsForSeveralGroupsOnce) {
                    {{"load", "2/s"}}),
       true);
   EXPECT_EQ(report.verdicts[0].fix.value().changes,
-            std::vector<std::string>{"Give calls to `api` and `bank` more time and room"});
+            std::vector<std::string>{
+                "Give calls to `api` and `bank` more time, and let more run at once"});
 }
 
 TEST(Relay, IsNotBlamedForTheMessagesOfRequestsThatHaveFailed) {
