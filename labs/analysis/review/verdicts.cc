@@ -123,21 +123,33 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   return missed;
 }
 
+// A miss counts before a doubt, and of two runs that meet it the slower one.
 Judgment judge_latency(Examination& examination) {
-  const Judgment at_peak = judge_latency_at(examination, examination.peak());
-  if (at_peak.verdict.status != Status::met) return at_peak;
-  if (Judgment usual = judge_latency_at(examination, examination.usual());
-      usual.verdict.status != Status::met)
-    return usual;
+  const LoadResult &peak = examination.peak(), &usual = examination.usual();
+  const double limit_ms = core::to_ms(examination.design().requirements.latency->limit);
+  // The table shows a soak that does not hold in place of the shorter run.
+  if (const auto& soaks = examination.known_soaks())
+    for (const Soak& soak : *soaks)
+      if (!soak.load.point.holds && soak.load.tail.ms > limit_ms)
+        return judge_latency_at(examination, soak.load);
+  Judgment worst = judge_latency_at(examination, peak);
+  if (worst.verdict.status == Status::missed) return worst;
+  if (&usual != &peak) {
+    Judgment other = judge_latency_at(examination, usual);
+    if (other.verdict.status == Status::missed) return other;
+    if (worst.verdict.status == Status::met &&
+        (other.verdict.status != Status::met || usual.tail.ms > peak.tail.ms))
+      worst = std::move(other);
+  }
   for (const Soak& soak : examination.soaks()) {
     const Tail& tail = soak.load.tail;
-    const bool is_telling =
-        tail.is_certain || !soak.load.point.holds ||
-        tail.samples >= std::max<std::uint64_t>(examination.peak().tail.samples, 1000);
-    if (is_telling && tail.ms > core::to_ms(examination.design().requirements.latency->limit))
+    const bool is_telling = tail.is_certain || !soak.load.point.holds ||
+                            tail.samples >= std::max<std::uint64_t>(peak.tail.samples, 1000);
+    if (is_telling && tail.ms > limit_ms &&
+        (worst.verdict.status == Status::met || !soak.load.point.holds))
       return judge_latency_at(examination, soak.load);
   }
-  return at_peak;
+  return worst;
 }
 
 Judgment judge_latencies(Examination& examination) {

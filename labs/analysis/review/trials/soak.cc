@@ -214,7 +214,7 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
   std::vector<LoadResult> windows;
   // A trend may be chance, so it must last as long again.
   while (windows.size() < kSoakWindows || (windows.size() < 2 * kSoakWindows && !doubt.empty())) {
-    windows.push_back(measure_window(experiment, design, window_length));
+    allow_for_bursts(windows.emplace_back(measure_window(experiment, design, window_length)));
     if (windows.size() >= kSoakWindows) {
       doubt = gap_in_trends(gauges, windows);
       if (doubt.empty()) doubt = pauses.gap(windows.back().system, windows.size());
@@ -227,8 +227,11 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
   experiment.remove_listener(gauges);
   experiment.remove_listener(pauses);
   if (std::optional<LoadResult> broken = first_breakdown(windows)) {
-    broken->occasion += ", during " + wording::time(broken->usage.length) + " of a run of " +
+    broken->occasion += ", in the last " + wording::time(broken->usage.length) + " of a run of " +
                         wording::time(broken->outcome.until - start.at);
+    if (broken->outcome.from == start.at)
+      broken->occasion =
+          windows[0].occasion + ", in the first " + wording::time(window_length) + " of a long run";
     return *broken;
   }
   soak.further_dollars = price_of_growing_traffic(design.assumptions, windows);
