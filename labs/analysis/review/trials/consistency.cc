@@ -1,6 +1,7 @@
 #include "labs/analysis/review/trials/consistency.h"
 
 #include "labs/analysis/check/promise.h"
+#include "labs/analysis/check/transaction.h"
 #include "labs/analysis/fuzz/system_target.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/histories/registers.h"
@@ -124,13 +125,26 @@ std::string shorten_steps(const std::string& reason) {
   return core::abbreviate(reason.substr(0, end), 200) + core::abbreviate(reason.substr(end), 160);
 }
 
+// "it finds nothing in `db/a` and it changes `db/b`". A user's own statements are readable as they are.
+std::string describe_steps(const std::string& transaction) {
+  if (!transaction.starts_with('[')) return transaction;
+  std::vector<std::string> steps;
+  for (const check::RegisterStep& step : check::parse_transaction(transaction, /*line=*/0))
+    steps.push_back((step.writes() ? "it changes "
+                     : step.does == check::RegisterStep::Op::differ
+                         ? "it checks "
+                         : "it finds " + (step.value.empty() ? "nothing" : step.value) + " in ") +
+                    wording::group(step.name));
+  return strings::join_list(steps);
+}
+
 std::string describe_anomaly(const Accesses& accesses, const Access& read,
                              const check::Verdict& verdict, Promise promise) {
   if (promise == Promise::convergent)
     return "Long after the last write, users read different values of " + read.key + ".";
   if (promise == Promise::linearizable && read.call.function == core::Function::txn)
     return "No order of the requests, one at a time, explains what one of them has read: " +
-           core::abbreviate(read.call.value, 160) +
+           core::abbreviate(describe_steps(read.call.value), 160) +
            ". Its steps need one serializable transaction.";
   if (promise == Promise::linearizable && read.result.value && !read.result.siblings.empty())
     return "A user read " + std::to_string(read.result.siblings.size() + 1) +
