@@ -457,7 +457,7 @@ Judgment judge_rule(Examination& examination, const world::Rule& rule) {
                 "handler too."
           : "No numbers could be read from " + keys +
                 ". Name keys that an endpoint changes, in a store without cells that its service "
-                "calls directly.";
+                "calls directly. No timer may keep changing them every few seconds.";
   const std::string doubt = spot ? " Also, " + spot->clause + ". " + spot->advice : "";
   return {.verdict = verdict_of(Status::not_measured, "", gap + doubt, found.run)};
 }
