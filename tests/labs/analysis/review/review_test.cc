@@ -151,10 +151,14 @@ TEST(Review, ShardsThatRefuseTransactionsAreNotSerializable) {
 }
 
 TEST(Review, ACacheHelpsAlthoughNobodyHasWrittenYet) {
-  const Report report = quick_review(
-      design_of(edited(kCachedStore, "\"1ms\"", "\"200ms\""), {{"load", "300/s, 0 % writes"}}));
+  const std::string system = edited(kCachedStore, "\"1ms\"", "\"200ms\"");
+  const Report report =
+      quick_review(design_of(system, {{"load", "300/s, 0 % writes"}, {"data", "1 MB"}}));
   EXPECT_TRUE(report.passes()) << summary_of(report);
   EXPECT_NE(report.verdicts[0].sentence.find("exist in `db`"), std::string::npos);
+  // Without data and without writes, nothing says that those keys exist.
+  EXPECT_TRUE(ends_as(Status::not_measured, "give it a `preload`",
+                      design_of(system, {{"load", "300/s, 0 % writes"}})));
 }
 
 TEST(Review, ASystemWithoutUsersIsRefused) {
