@@ -173,10 +173,7 @@ void Account::Impl::on_invocation(core::NodeId node, core::BytesView body) {
   // No user waits for a poll, nor for the batch in which a library sends a user's message.
   if (function == core::Function::poll) return;
   if (function == core::Function::send && member.has_libraries) return;
-  std::string_view endpoint = core::is_read(function) ? kReads : kWrites;
-  if (core::is_search(function)) endpoint = kSearches;
-  if (function == core::Function::call) endpoint = invocation.value;
-  requests.begin(now, node, member, invocation.id, endpoint);
+  requests.begin(now, node, member, invocation.id, endpoint_of(invocation));
 }
 
 void Account::Impl::on_metric(const record::Event& event, core::BytesView body) {
@@ -235,6 +232,13 @@ SubscriptionLog* Account::Impl::find_subscription(const record::Event& event) {
       log.set_capacity(kMaxWaitingMessages / subscriptions.size());
   }
   return &subscriptions.at(key);
+}
+
+std::string_view endpoint_of(const core::Invocation& request) {
+  if (request.function == core::Function::call) return request.value;
+  return core::is_search(request.function) ? kSearches
+         : core::is_read(request.function) ? kReads
+                                           : kWrites;
 }
 
 Account::Account(const std::vector<record::NodeInfo>& nodes, const AccountOptions& options)

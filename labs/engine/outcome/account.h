@@ -46,6 +46,8 @@ struct Cohort {
   Requests requests{};
 };
 
+std::string_view endpoint_of(const core::Invocation& request);
+
 struct RequestFilter {
   std::string group{};                   // Of users. Empty: all.
   std::vector<std::string> endpoints{};  // Empty: all.

@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
+#include "mechanisms/core/codec.h"
 
 namespace review {
 namespace {
@@ -37,7 +38,9 @@ std::vector<Slice> survey(Experiment experiment, const LoadResult& load, const B
       std::min(std::max(1000 / experiment.rate(), 3 / experiment.rarest_rate()), 600.0));
   const auto events = [&] { return experiment.world().event_count(); };
   const auto requests_in = [&](core::Time from, core::Time until) {
-    return experiment.account().requests(from, until, {.group = load.tail.users});
+    outcome::RequestFilter filter{.group = load.tail.users};
+    if (!load.tail.endpoint.empty()) filter.endpoints = {load.tail.endpoint};
+    return experiment.account().requests(from, until, filter);
   };
   const core::Time began = experiment.now();
   std::vector<Slice> slices;
@@ -57,6 +60,18 @@ std::vector<Slice> survey(Experiment experiment, const LoadResult& load, const B
   return slices;
 }
 
+bool is_of_tail(const record::Recording& recording, const requests::Request& request,
+                const Tail& tail) {
+  bool is_of_class = false;
+  recording.visit(
+      request.row, request.row + 1, [&](const record::Event& event, core::BytesView body) {
+        is_of_class = (tail.users.empty() || recording.node(event.node)->group == tail.users) &&
+                      (tail.endpoint.empty() ||
+                       outcome::endpoint_of(core::decode<core::Invocation>(body)) == tail.endpoint);
+      });
+  return is_of_class;
+}
+
 // Up to that many, spread evenly over the slice. The experiment is at its start.
 std::vector<requests::Trace> trace_slice(Experiment experiment, const Slice& slice,
                                          const LoadResult& load, const Band& band,
@@ -74,9 +89,8 @@ std::vector<requests::Trace> trace_slice(Experiment experiment, const Slice& sli
   index.scan_more_rows(recording, recording.size(), recording.size());
   std::vector<requests::Request> slow = index.all();
   std::erase_if(slow, [&](const requests::Request& request) {
-    const std::string& users = header.nodes[recording.at(request.row).event.node - 1].group;
     return request.outcome != core::Outcome::ok || request.at >= slice.until ||
-           !band.contains(request.took) || (!load.tail.users.empty() && users != load.tail.users);
+           !band.contains(request.took) || !is_of_tail(recording, request, load.tail);
   });
   timeline::Timeline line(recording);
   while (!line.catch_up(std::chrono::seconds(1))) {}

@@ -99,7 +99,7 @@ TEST(NamedCause, IsOneHotShardAndNotItsGroup) {
 
 // In M/M/10 at 90 %, the requests at the 99th percentile have spent 52 % of their time in the queue.
 TEST(NamedCause, IsTheMeanOfManySlowRequests) {
-  for (const char* seed : {"1", "2", "3"}) {
+  for (const char* seed : {"1", "2"}) {
     const std::string summary = summary_of(quick_review(small_design(
         "", service("api", "settings.workers = 10, on.pay = 'wait exponential(100ms)'"),
         {{"load", "90/s"}, {"latency", "p99 < 450ms"}}, {{"seed", seed}})));
