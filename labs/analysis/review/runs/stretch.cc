@@ -419,12 +419,14 @@ Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcom
   return busiest;
 }
 
-FullestPool fullest_pool(const outcome::Outcome& outcome) {
+FullestPool fullest_pool(const world::System& system, const outcome::Outcome& outcome) {
   FullestPool fullest;
   for (const outcome::Connection& calls : outcome.connections) {
     const double share =
         static_cast<double>(calls.held_back) / static_cast<double>(calls.calls + 1);
-    if (share > fullest.held_share) fullest = {calls, std::min(share, 1.0)};
+    if (share > fullest.held_share && (is_users(*system.find(calls.caller)) ||
+                                       groups_that_users_wait_for(system).contains(calls.caller)))
+      fullest = {calls, std::min(share, 1.0)};
   }
   std::set<core::NodeId> callers;
   for (const outcome::Leg& leg : fullest.calls.legs) callers.insert(leg.caller);

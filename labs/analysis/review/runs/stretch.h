@@ -85,7 +85,7 @@ Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome)
 // In the second in which most requests have failed.
 Busiest busiest_while_failing(const Experiment& experiment, const outcome::Outcome& outcome);
 
-// The connection whose calls must most often wait for their turn at the caller.
+// Of the connections that users wait for, the one whose calls must most often wait for their turn at the caller.
 struct FullestPool {
   outcome::Connection calls{};
   double held_share = 0;
@@ -93,6 +93,6 @@ struct FullestPool {
 
   std::string clause() const;  // "69 % of the calls from `api` to `db` wait for a free session"
 };
-FullestPool fullest_pool(const outcome::Outcome& outcome);
+FullestPool fullest_pool(const world::System& system, const outcome::Outcome& outcome);
 
 }  // namespace review

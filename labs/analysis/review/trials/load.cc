@@ -364,7 +364,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.queue = worst_trend(experiment, load.outcome);
   load.busiest = busiest_of(load.system, load.outcome);
   load.lock = busiest_lock(load.system, load.outcome);
-  load.pool = fullest_pool(load.outcome);
+  load.pool = fullest_pool(load.system, load.outcome);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.disks = experiment.disk_shares();
