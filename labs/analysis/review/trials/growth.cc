@@ -180,9 +180,13 @@ std::optional<Cause> full_node(const world::System& system, const world::Group& 
       bytes_per_node(system, group, inflows_with_peak(uses, key_share, required, length), length);
   if (total <= capacity) return std::nullopt;
 
-  const std::string what = (keeps_data_on_disk(group) ? "The new data on each disk of "
-                                                      : "The `memory` of each node of ") +
-                           wording::group(group.name);
+  const std::string_view own_limit = group.kind->descriptor.data.max_bytes;
+  const std::string what =
+      (number_of(group, own_limit) == capacity
+           ? "The data in the " + wording::group(std::string(own_limit)) + " of each node of "
+       : keeps_data_on_disk(group) ? "The new data on each disk of "
+                                   : "The `memory` of each node of ") +
+      wording::group(group.name);
   const Inflows inflows = inflows_of(uses, key_share);
   // Growth slows down as keys are written again.
   double full = length;
