@@ -107,7 +107,7 @@ BlindSpot explain_omission(const AtomicSteps& steps, const AtomicStep& step) {
   return spot_at(
       step.use,
       "does not always get to " + wording::group(handlers::format_action(step.use.action)),
-      "Remove the conditions and fallbacks on the way to that step.");
+      "Let each request take the same way to that step, without a condition or a fallback.");
 }
 
 BlindSpot explain_repetition(const AtomicStep& step, const KeyChange& change) {
