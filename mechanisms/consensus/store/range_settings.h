@@ -54,8 +54,9 @@ struct RangeSettings {
       core::Setting{"split_load", "0", "1000000", "/s",
                     "A range with a higher request rate is split so that each half gets half the "
                     "load; 0: never."},
-      core::Setting{"split_keys", "0", "1000000", "keys",
-                    "A range with more keys than this is split in the middle; 0: never."},
+      core::as_reserve(
+          core::Setting{"split_keys", "0", "1000000", "keys",
+                        "A range with more keys than this is split in the middle; 0: never."}),
       core::Setting{
           "merge_load", "0", "1000000", "/s",
           "Adjacent ranges whose combined request rate stays below this are merged; 0: never."},

@@ -60,8 +60,8 @@ struct PlacementSettings {
          copy_reads, copies, max_moves, moves_per_node, moves_per_minute, cool_down, order_timeout,
          flaws)
   static constexpr auto kDeclared = std::array{
-      core::Setting{"split_bytes", "0", "10GiB", "bytes",
-                    "Larger shards are split into two of equal size; 0: never."},
+      core::as_reserve(core::Setting{"split_bytes", "0", "10GiB", "bytes",
+                                     "Larger shards are split into two of equal size; 0: never."}),
       core::Setting{"split_load", "0", "10000000", "/s",
                     "Busier shards are split into two of equal load; 0: never."},
       core::Setting{"merge_bytes", "0", "10GiB", "bytes",

@@ -352,6 +352,7 @@ void add_growth(const Design& design, const Census& census, core::Duration lengt
   if (doubt.empty()) doubt = gap_in_computed_growth(design, soak.load.actions, census);
   if (doubt.empty()) doubt = gap_in_shared_keys(system, inflows, census, required);
   if (doubt.empty()) doubt = gap_in_saved_up_writes(design, soak.load.actions, length);
+  if (doubt.empty()) doubt = gap_in_splits(system);
   if (doubt.empty()) doubt = gap_in_table_scans(design, soak.load.actions, length);
   if (doubt.empty()) doubt = gap_in_dead_letters(system, inflows, soak.load.outcome);
 }

@@ -88,6 +88,19 @@ bool adds_up_in_week(const std::vector<double>& figures, core::Duration window) 
          rise_in_week(figures, window) > figures.front() / 2;
 }
 
+// The setting of that store, or of its driver, that limits the size of a shard. Empty if there is no limit.
+std::string size_that_splits(const world::System& system, const world::Group& store) {
+  for (const world::Group& group : system.groups)
+    for (const core::SettingInfo& setting : group.kind->settings)
+      if (setting.late_effect == core::LateEffect::reserve &&
+          (setting.unit == "bytes" || setting.unit == "keys") &&
+          (&group == &store ||
+           (!group.kind->calls_interfaces() && std::ranges::count(group.to, store.name) > 0)) &&
+          number_of(group, setting.name) > 0)
+        return group.name + "." + setting.name;
+  return "";
+}
+
 }  // namespace
 
 double cost_of_new_data(const world::System& system) {
@@ -143,6 +156,23 @@ std::string gap_in_table_scans(const Design& design, const ActionCounts& actions
       return "But each find reads all of " + wording::group(find.store->name) +
              ", which gains about " + strings::format_integer(std::llround(rows), "row") +
              " in a week. Give it an index.";
+  }
+  return "";
+}
+
+std::string gap_in_splits(const world::System& system) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses) {
+    const auto is_other_key = [&](const DataUse& other) {
+      return other.request == use.request && other.step == use.step && other.key != use.key;
+    };
+    if (!use.is_in_transaction() || use.store == nullptr ||
+        !use.store->kind->descriptor.has_routing_table || std::ranges::none_of(uses, is_other_key))
+      continue;
+    if (const std::string size = size_that_splits(system, *use.store); !size.empty())
+      return "But " + describe_action(use.step, use.action) +
+             " fails once a split parts its keys. Set " + wording::group(size) +
+             " to 0, or use a store whose transactions span shards.";
   }
   return "";
 }

@@ -50,5 +50,7 @@ std::string gap_in_table_scans(const Design& design, const ActionCounts& actions
 // them. Empty unless that is long enough to matter, and comes later than a run of that length but within a week.
 std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& actions,
                                    core::Duration length);
+// In a store with a routing table, a transaction works only as long as its keys share a shard.
+std::string gap_in_splits(const world::System& system);
 
 }  // namespace review

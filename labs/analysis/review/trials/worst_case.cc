@@ -153,10 +153,10 @@ std::string shallow_value(const OwnSetting& reserve) {
   constexpr int kShallow = 3;
   if (const core::Duration time = kShallow * reserve.default_time(); time > core::Duration{})
     return reserve.time() > time ? core::text(time) : "";
-  double own = 0, usual = 0;
+  double usual = 0;
   core::parse(reserve.declared->initial, usual);
   // By default, it has no limit at all.
-  if (usual == 0 || (core::parse(reserve.value, own) && own <= kShallow * usual)) return "";
+  if (usual == 0 || number_of(*reserve.group, reserve.name) <= kShallow * usual) return "";
   return std::to_string(std::lround(kShallow * usual));
 }
 

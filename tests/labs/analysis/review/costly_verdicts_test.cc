@@ -9,6 +9,7 @@ class CostlyKnownVerdict : public testing::TestWithParam<KnownDesign> {};
 // Each of these takes more than four seconds, and so they are in the long tier.
 TEST_P(CostlyKnownVerdict, IsGivenForTheRightReason) { expect_known_verdict(GetParam()); }
 const KnownDesign kCostlyDesigns[] = {
+    {"split-parts-a-transaction", "", "once a split parts its keys"},
     {"rare-put-hides-large-rows", "", "seldom or never reach"},
     {"counters-start-below-zero", "", "seldom or never reach"},
     {"route-for-one-key-has-a-limit", "", "is for one key"},
