@@ -320,17 +320,24 @@ Cause diagnose_backlog(const LoadResult& load) {
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
 }
 
+// A pool is also full if its callee is stuck, or waits for something else.
+bool is_held_back_by_pool(const LoadResult& load) {
+  const outcome::Connection& calls = load.pool.calls;
+  if (load.pool.held_share < 0.5 || calls.failed == calls.calls ||
+      calls.held_ms < calls.answer_ms / 2)
+    return false;
+  const world::Group& callee = *load.system.find(calls.callee);
+  return load.lock.utilization < kNearlyFull && !callee.contract.offer.is_lock() &&
+         load.contended_store != callee.name && describe_hot_row(load, callee).empty() &&
+         &slowest_hop(load, callee, /*counts_failures=*/false) == &callee;
+}
+
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
-  if (const outcome::Connection& calls = load.pool.calls;
-      calls.held_ms > calls.answer_ms / 2 && load.lock.utilization < kNearlyFull &&
-      slowest_hop(load, *load.system.find(calls.callee), /*counts_failures=*/false).name ==
-          calls.callee &&
-      !load.system.find(calls.callee)->contract.offer.is_lock() &&
-      load.contended_store != calls.callee)
+  if (is_held_back_by_pool(load))
     return diagnose_full_pool(
-        calls.callee,
+        load.pool.calls.callee,
         load.occasion + ", " + load.pool.clause() +
             (fails ? ", and " + load.failures.clause() + "." : ", and those waits keep growing."),
         load.point.load_run);
