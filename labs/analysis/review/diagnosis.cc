@@ -3,9 +3,9 @@
 #include <cmath>
 #include <utility>
 
+#include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
-#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/slow_request.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"

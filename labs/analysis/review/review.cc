@@ -7,6 +7,7 @@
 #include "labs/analysis/review/fixes.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/premises.h"
+#include "labs/analysis/review/trials/knee.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/text/strings.h"

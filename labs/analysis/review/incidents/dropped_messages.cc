@@ -1,5 +1,6 @@
 #include "labs/analysis/review/incidents/dropped_messages.h"
 
+#include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/proofs/lineage.h"
@@ -7,7 +8,6 @@
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"

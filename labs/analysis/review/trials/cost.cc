@@ -1,8 +1,8 @@
 #include "labs/analysis/review/trials/cost.h"
 
+#include "labs/analysis/review/growth/grown_traffic.h"
+#include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/trials/grown_traffic.h"
-#include "labs/analysis/review/trials/growth.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"

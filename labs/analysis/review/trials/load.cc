@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
@@ -220,27 +221,6 @@ LoadResult measure_with_timers(Experiment& experiment, const Design& design, con
   if (all.rising) all.point.holds = false;
   add_timers(experiment, design, has_caches(all.system) ? all.outcome.from - began : least, all);
   return all;
-}
-
-// --- The knee.
-
-double round_rate(double rate) {
-  double unit = 1;
-  while (rate >= 100 * unit) unit *= 10;
-  return std::max(1.0, std::round(rate / unit) * unit);
-}
-
-// The rates to try next, from the last point that holds and the first that does not; either may be
-// null. By the utilization law, the busiest node is full at rate / utilization.
-std::vector<double> next_rates(const LoadPoint* good, const LoadPoint* bad) {
-  if (good == nullptr) return {bad->rate / 8, bad->rate / 2};
-  const double full = good->rate / std::max(good->utilization, 1 / 16.0);
-  if (bad == nullptr)
-    return {std::max(0.93 * full, 1.05 * good->rate), 1.07 * std::max(full, 1.1 * good->rate)};
-  if (bad->rate <= (good->utilization > 0.85 ? 1.18 : 1.08) * good->rate) return {};
-  if (1.07 * full < bad->rate) return {0.93 * full, 1.07 * full};
-  const double gap = bad->rate - good->rate;
-  return {good->rate + gap * 0.4, good->rate + gap * 0.8};
 }
 
 }  // namespace
@@ -533,44 +513,6 @@ std::vector<LoadPoint> measure_curve(Runner& runner, const Design& design,
     effort.shows_tail = true;
     return measure_with_timers(experiment, design, effort).point;
   });
-}
-
-void find_knee(Runner& runner, const Design& design, LoadTest& test) {
-  std::vector<LoadPoint>& curve = test.curve;
-  // A knee far beyond the requirement takes long to find, and decides nothing.
-  const double ceiling =
-      std::min(design.assumptions.simulated_rate, std::max(10'000.0, 4 * design.requirements.peak));
-  const auto add = [&](std::vector<double> rates, double nearest) {
-    for (double& rate : rates) rate = std::min(round_rate(rate), ceiling);
-    rates.erase(std::unique(rates.begin(), rates.end()), rates.end());
-    std::erase_if(rates, [&](double rate) {
-      return std::ranges::any_of(curve, [&](const LoadPoint& known) {
-        return std::abs(known.rate - rate) < nearest * rate;
-      });
-    });
-    std::ranges::move(measure_curve(runner, design, rates), std::back_inserter(curve));
-    std::ranges::stable_sort(curve, {}, &LoadPoint::rate);
-    return !rates.empty();
-  };
-  for (int round = 0;; ++round) {
-    const auto first_bad = std::ranges::find(curve, false, &LoadPoint::holds);
-    const LoadPoint* const bad = first_bad == curve.end() ? nullptr : &*first_bad;
-    const LoadPoint* const good = first_bad == curve.begin() ? nullptr : &first_bad[-1];
-    test.knee = good != nullptr ? good->rate : 0;
-    test.saturates = bad != nullptr && bad->utilization >= 0.85 ? bad->busiest : "";
-    if (bad != nullptr && !bad->behind.empty() && bad->utilization < kSaturated)
-      test.saturates = bad->behind;
-    const bool is_broken = good == nullptr && test.saturates.empty() && round > 1;
-    if (round == 7 || is_broken || !add(next_rates(good, bad), 0.02)) break;
-  }
-  // A rate that has only just held in a short run may well fail in a review of its own.
-  const auto last = std::ranges::find(curve, test.knee, &LoadPoint::rate);
-  if (last != curve.end() && last != curve.begin() && last->is_rough && last->utilization > 0.96 &&
-      last->rate > design.requirements.peak && last[-1].rate > 0.85 * last->rate) {
-    test.knee = last[-1].rate;
-    curve.erase(last);
-  }
-  if (test.knee > 0) add({0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12);
 }
 
 }  // namespace review

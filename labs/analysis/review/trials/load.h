@@ -120,8 +120,6 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
 // Only the steady state, and no more precisely than it takes to tell whether it holds.
 LoadResult measure_briefly(Runner& runner, const Design& design, double rate);
 
-// Adds points to the curve until the knee lies between two near ones.
-void find_knee(Runner& runner, const Design& design, LoadTest& test);
 std::vector<LoadPoint> measure_curve(Runner& runner, const Design& design,
                                      const std::vector<double>& rates);
 

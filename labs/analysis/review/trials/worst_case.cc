@@ -2,11 +2,11 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/growth/filled_keys.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/trials/filled_keys.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"

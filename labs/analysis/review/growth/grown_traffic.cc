@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/grown_traffic.h"
+#include "labs/analysis/review/growth/grown_traffic.h"
 
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/engine/world/regions/deployment.h"

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/filled_keys.h"
+#include "labs/analysis/review/growth/filled_keys.h"
 
 #include <cmath>
 

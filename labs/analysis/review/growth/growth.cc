@@ -1,13 +1,13 @@
-#include "labs/analysis/review/trials/growth.h"
+#include "labs/analysis/review/growth/growth.h"
 
 #include <cmath>
 
+#include "labs/analysis/review/growth/quotas.h"
 #include "labs/analysis/review/runs/aged_system.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/cost.h"
-#include "labs/analysis/review/trials/quotas.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "mechanisms/interfaces/store/scan.h"

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/growing_values.h"
+#include "labs/analysis/review/growth/growing_values.h"
 
 namespace review {
 namespace {

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/trials/quotas.h"
+#include "labs/analysis/review/growth/quotas.h"
 
 #include <cmath>
 
