@@ -131,11 +131,12 @@ Table load_table(const Reviewed& reviewed) {
     const std::string busiest =
         "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0);
     const bool is_unsettled = !point.unsettled().empty();
-    const std::string problem = is_unsettled ? point.unsettled() : "does not hold";
+    std::string problem = is_unsettled ? point.unsettled() : "does not hold";
+    if (point.is_fragile) problem = "a burst brings it down";
     const auto latency = [&](double ms) {
       // A run that fails ends early, before its timers and rare requests.
       std::string bound;
-      if (std::isfinite(ms) && !point.holds) bound = "at least ";
+      if (std::isfinite(ms) && !point.holds && !point.is_fragile) bound = "at least ";
       else if (std::isfinite(ms) && point.is_rough) bound = "roughly ";
       return figure(is_unsettled ? "rising" : bound + wording::milliseconds(ms), point.run);
     };

@@ -2,8 +2,12 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/trials/soak.h"
+
 namespace review {
 namespace {
+
+constexpr double kGivesWay = 0.85;  // Utilization.
 
 double round_rate(double rate) {
   double unit = 1;
@@ -18,50 +22,78 @@ std::vector<double> next_rates(const LoadPoint* good, const LoadPoint* bad) {
   const double full = good->rate / std::max(good->utilization, 1 / 16.0);
   if (bad == nullptr)
     return {std::max(0.93 * full, 1.05 * good->rate), 1.07 * std::max(full, 1.1 * good->rate)};
-  if (bad->rate <= (good->utilization > 0.85 ? 1.18 : 1.08) * good->rate) return {};
+  if (bad->rate <= (good->utilization > kGivesWay ? 1.18 : 1.08) * good->rate) return {};
   if (1.07 * full < bad->rate) return {0.93 * full, 1.07 * full};
   const double gap = bad->rate - good->rate;
   return {good->rate + gap * 0.4, good->rate + gap * 0.8};
 }
 
-}  // namespace
-
-void find_knee(Runner& runner, const Design& design, LoadTest& test) {
-  std::vector<LoadPoint>& curve = test.curve;
+// Returns whether any of those rates was new, and not within that share of a known one.
+bool add_points(Runner& runner, const Design& design, std::vector<double> rates, double nearest,
+                std::vector<LoadPoint>& curve) {
   // A knee far beyond the requirement takes long to find, and decides nothing.
   const double ceiling =
       std::min(design.assumptions.simulated_rate, std::max(10'000.0, 4 * design.requirements.peak));
-  const auto add = [&](std::vector<double> rates, double nearest) {
-    for (double& rate : rates) rate = std::min(round_rate(rate), ceiling);
-    rates.erase(std::unique(rates.begin(), rates.end()), rates.end());
-    std::erase_if(rates, [&](double rate) {
-      return std::ranges::any_of(curve, [&](const LoadPoint& known) {
-        return std::abs(known.rate - rate) < nearest * rate;
-      });
+  for (double& rate : rates) rate = std::min(round_rate(rate), ceiling);
+  rates.erase(std::unique(rates.begin(), rates.end()), rates.end());
+  std::erase_if(rates, [&](double rate) {
+    return std::ranges::any_of(curve, [&](const LoadPoint& known) {
+      return std::abs(known.rate - rate) < nearest * rate;
     });
-    std::ranges::move(measure_curve(runner, design, rates), std::back_inserter(curve));
-    std::ranges::stable_sort(curve, {}, &LoadPoint::rate);
-    return !rates.empty();
-  };
+  });
+  std::ranges::move(measure_curve(runner, design, rates), std::back_inserter(curve));
+  std::ranges::stable_sort(curve, {}, &LoadPoint::rate);
+  return !rates.empty();
+}
+
+std::string group_that_gives_way(const LoadPoint& bad) {
+  if (!bad.behind.empty() && bad.utilization < kSaturated) return bad.behind;
+  return bad.utilization >= kGivesWay ? bad.busiest : "";
+}
+
+void narrow_down(Runner& runner, const Design& design, LoadTest& test) {
+  std::vector<LoadPoint>& curve = test.curve;
   for (int round = 0;; ++round) {
     const auto first_bad = std::ranges::find(curve, false, &LoadPoint::holds);
     const LoadPoint* const bad = first_bad == curve.end() ? nullptr : &*first_bad;
     const LoadPoint* const good = first_bad == curve.begin() ? nullptr : &first_bad[-1];
     test.knee = good != nullptr ? good->rate : 0;
-    test.saturates = bad != nullptr && bad->utilization >= 0.85 ? bad->busiest : "";
-    if (bad != nullptr && !bad->behind.empty() && bad->utilization < kSaturated)
-      test.saturates = bad->behind;
+    // Below its capacity, what a burst brings down need not be nearly full.
+    if (bad == nullptr || !bad->is_fragile)
+      test.saturates = bad != nullptr ? group_that_gives_way(*bad) : "";
     const bool is_broken = good == nullptr && test.saturates.empty() && round > 1;
-    if (round == 7 || is_broken || !add(next_rates(good, bad), 0.02)) break;
+    if (round == 7 || is_broken || !add_points(runner, design, next_rates(good, bad), 0.02, curve))
+      return;
   }
-  // A rate that has only just held in a short run may well fail in a review of its own.
-  const auto last = std::ranges::find(curve, test.knee, &LoadPoint::rate);
-  if (last != curve.end() && last != curve.begin() && last->is_rough && last->utilization > 0.96 &&
-      last->rate > design.requirements.peak && last[-1].rate > 0.85 * last->rate) {
-    test.knee = last[-1].rate;
-    curve.erase(last);
+}
+
+// A rate that has only just held in a short run may well fail in a review of its own. Returns whether the
+// knee has stood up to that.
+bool confirm(Runner& runner, const Design& design, LoadTest& test) {
+  const auto knee = std::ranges::find(test.curve, test.knee, &LoadPoint::rate);
+  if (knee == test.curve.end() || knee + 1 == test.curve.end() ||
+      knee->rate == design.requirements.load || knee->rate == design.requirements.peak)
+    return true;
+  if (knee != test.curve.begin() && knee->is_rough && knee->utilization > 0.96 &&
+      knee[-1].rate > 0.85 * knee->rate) {
+    test.knee = knee[-1].rate;
+    test.curve.erase(knee);
+    return confirm(runner, design, test);
   }
-  if (test.knee > 0) add({0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12);
+  *knee = soak_briefly(runner, design, *knee);
+  return knee->holds;
+}
+
+}  // namespace
+
+void find_knee(Runner& runner, const Design& design, LoadTest& test) {
+  constexpr int kMostSoaks = 4;
+  narrow_down(runner, design, test);
+  for (int soaks = 0; soaks < kMostSoaks && !confirm(runner, design, test); ++soaks)
+    narrow_down(runner, design, test);
+  if (test.knee > 0)
+    add_points(runner, design, {0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12,
+               test.curve);
 }
 
 }  // namespace review

@@ -4,7 +4,8 @@
 
 namespace review {
 
-// Adds points to the curve until the knee lies between two near ones.
+// Adds points to the curve until the knee lies between two near ones. They are short runs, but a
+// verdict quotes the knee, and so that gets a soak.
 void find_knee(Runner& runner, const Design& design, LoadTest& test);
 
 }  // namespace review

@@ -70,6 +70,20 @@ double bytes_that_disks_gain_in_month(const std::vector<LoadResult>& windows) {
   return bytes;
 }
 
+struct SoakStart {
+  LoadPoint point;
+  double events_per_second = 0;  // What the soak will cost.
+};
+
+SoakStart begin_soak(Experiment& experiment, const Design& design, const world::System& system) {
+  warm_up(experiment, design);
+  const core::Time began = experiment.now();
+  const std::uint64_t first_event = experiment.world().event_count();
+  const LoadPoint early = measure_until_stable(experiment, design, kBriefEffort).point;
+  const auto events = static_cast<double>(experiment.world().event_count() - first_event + 1);
+  return {early, events / seconds(experiment.now() - began) + cost_of_new_data(system)};
+}
+
 // As long as is affordable, and up to three times that if it then outlasts all that expires.
 core::Duration soak_length(const Design& design, const Experiment& experiment,
                            double events_per_second) {
@@ -425,6 +439,28 @@ Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadRe
           after.point.run};
 }
 
+LoadPoint soak_briefly(Runner& runner, const Design& design, LoadPoint point) {
+  world::System system = system_under_load(design, point.rate);
+  leave_room_for_preload(design, system);
+  Experiment experiment(runner, system, design.assumptions.seed);
+  const SoakStart start = begin_soak(experiment, design, system);
+  const core::Duration length = soak_length(design, experiment, start.events_per_second);
+  Soak soak;
+  const LoadResult run = keep_running(experiment, design, length / kSoakWindows, soak);
+  if (LoadPoint failed = run.point; !failed.holds || run.failures.are_too_many()) {
+    failed.holds = false;
+    failed.rate = point.rate;  // Without rounding errors.
+    return failed;
+  }
+  if (const Doubt storm = gap_in_stability(experiment, design, run, from_seconds(kWeek));
+      !storm.empty()) {
+    point.holds = false;
+    point.is_fragile = true;
+    point.load_run = storm.run;
+  }
+  return point;
+}
+
 std::vector<Soak> run_soaks(Runner& runner, const Design& design,
                             const std::vector<LoadResult>& loads) {
   const double usual_rate = loads.front().point.rate;
@@ -434,22 +470,16 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
   system.judge = !system.rules.empty();
   leave_room_for_preload(design, system);
   Experiment warm(runner, system, design.assumptions.seed);
-  warm_up(warm, design);
-  const core::Time began = warm.now();
-  const std::uint64_t first_event = warm.world().event_count();
-  const LoadPoint early = measure_until_stable(warm, design, kBriefEffort).point;
-  const double events_per_second =
-      static_cast<double>(warm.world().event_count() - first_event + 1) /
-          seconds(warm.now() - began) +
-      cost_of_new_data(system);
-  if (!is_good(early, design)) warm_caches_as_in(loads.front(), warm, design);
+  const SoakStart start = begin_soak(warm, design, system);
+  if (!is_good(start.point, design)) warm_caches_as_in(loads.front(), warm, design);
   await_scaling_in(warm, design, 1e6 * (2 + design.assumptions.soak_events));
   return runner.map(loads, [&](const LoadResult& load) {
     const double factor = load.point.rate / usual_rate;
     Experiment experiment = warm;
     experiment.set_pace({.factor = factor});
-    Soak soak = soak_for(experiment, design,
-                         soak_length(design, experiment, factor * events_per_second), factor > 1);
+    Soak soak =
+        soak_for(experiment, design,
+                 soak_length(design, experiment, factor * start.events_per_second), factor > 1);
     if (factor > 1) add_short_peak(warm, design, factor, soak.load);
     if (!soak.load.point.holds) return soak;
     if (factor == 1 && !system.rules.empty())

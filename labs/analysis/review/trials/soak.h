@@ -27,6 +27,10 @@ struct Soak {
 std::vector<Soak> run_soaks(Runner& runner, const Design& design,
                             const std::vector<LoadResult>& loads);
 
+// For a rate that no requirement names: only the long run and the burst below. Returns what the load test
+// should show in place of `point`, which must hold.
+LoadPoint soak_briefly(Runner& runner, const Design& design, LoadPoint point);
+
 // A system may hold its load, and yet never recover once a queue is long enough for retries to feed it
 // (Bronson et al., Metastable Failures in Distributed Systems, 2021). So a burst builds the longest
 // queue that chance would within that horizon.

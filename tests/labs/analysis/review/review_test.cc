@@ -21,6 +21,21 @@ TEST(Review, TheKneeIsWhereTheWorkersAreFull) {
   EXPECT_EQ(test.saturates, "app");
 }
 
+// Short runs hold at 84/s. But once its queue is longer than the timeout, retries keep it so.
+TEST(Review, TheKneeIsARateThatAReviewOfItsOwnWouldPass) {
+  const auto at = [](double rate) {
+    return small_design("deadline = '3s', to.api = { timeout = '500ms', retry.attempts = 3 }",
+                        "{ name = 'api', kind = 'service', count = 1, on.view = 'work "
+                        "exponential(10ms)', settings = { workers = 1, time = '0ms' } }",
+                        {{"load", core::text(rate) + "/s"}}, {{"soak_events", "1"}});
+  };
+  const LoadTest test = run_load_test(at(20));
+  EXPECT_GT(test.knee, 65);
+  EXPECT_EQ(test.saturates, "api");
+  const Report report = quick_review(at(test.knee));
+  EXPECT_TRUE(report.passes()) << summary_of(report);
+}
+
 TEST(Review, AStoreWithoutWorkersHasAKneeToo) {
   Design design = design_of(kOneServer, {{"load", "100/s"}});
   guide::apply_settings(design.system, {"db.machine.cores=1", "db.machine.overhead=40"});
