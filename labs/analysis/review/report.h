@@ -23,9 +23,12 @@ struct LoadPoint {
   bool is_fragile = false;     // It has these figures until a burst brings it down for good.
   std::string busiest{};       // The group of the busiest node,
   double utilization = 0;      // and how busy that is, from 0 to 1.
-  std::string behind{};        // A subscriber or a relay whose backlog grows.
-  Evidence run{};              // For the latencies,
-  Evidence load_run{};         // and for the rest. They differ if rare requests had to be timed.
+  // A lock or a pool that is fuller than that, by an estimate from its waits.
+  std::string queue{};  // "lock at `locks`"
+  double queue_utilization = 0;
+  std::string behind{};  // A subscriber or a relay whose backlog grows.
+  Evidence run{};        // For the latencies,
+  Evidence load_run{};   // and for the rest. They differ if rare requests had to be timed.
 
   // Why its figures would not last, in a few words. Empty if they would.
   std::string unsettled() const {
@@ -37,6 +40,7 @@ struct LoadTest {
   std::vector<LoadPoint> curve{};  // By rate.
   double knee = 0;                 // The highest rate that held.
   std::string saturates{};         // The group that does so first. Empty: none was found.
+  std::string full_queue{};        // Or the lock or pool, as in LoadPoint.
   std::string tenfold{};           // What gives way at ten times the load. Empty: not measured.
   Evidence tenfold_run{};
 };

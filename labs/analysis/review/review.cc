@@ -24,6 +24,11 @@ std::vector<LoadPoint> required_points(Examination& examination) {
   return {examination.usual().point, examination.peak().point};
 }
 
+std::string describe_first_to_give_way(const LoadTest& test) {
+  if (!test.full_queue.empty()) return " The " + test.full_queue + " gives way first.";
+  return test.saturates.empty() ? "" : " " + wording::group(test.saturates) + " gives way first.";
+}
+
 void check_write_share(const Design& design) {
   bool reads = false, writes = false;
   for (const world::Group& users : design.system.groups)
@@ -181,10 +186,7 @@ class Reviewer {
       verdict.sentence = holds + " " + verdict.sentence;
     } else if (verdict.status == Status::met &&
                test.knee >= examination_.design().requirements.peak) {
-      verdict.sentence = holds + (test.saturates.empty()
-                                      ? ""
-                                      : " " + wording::group(test.saturates) + " gives way first.");
-      verdict.sentence += premises_of_load(examination_);
+      verdict.sentence = holds + describe_first_to_give_way(test) + premises_of_load(examination_);
       verdict.run = knee->load_run;
     }
   }

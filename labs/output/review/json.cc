@@ -44,6 +44,8 @@ class JsonEncoder {
             {"holds", p.holds},
             {"busiest", p.busiest},
             {"utilization", p.utilization},
+            {"queue", p.queue},
+            {"queue_utilization", p.queue_utilization},
             {"run", encode(p.run)},
             {"load_run", encode(p.load_run)}};
   }
@@ -51,6 +53,7 @@ class JsonEncoder {
   Json encode(const review::LoadTest& load) {
     return {{"knee", load.knee > 0 ? Json(load.knee) : Json()},
             {"saturates", load.saturates},
+            {"full_queue", load.full_queue},
             {"tenfold", load.tenfold},
             {"tenfold_run", encode(load.tenfold_run)},
             {"curve", encode(load.curve)}};

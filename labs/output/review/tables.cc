@@ -129,7 +129,9 @@ Table load_table(const Reviewed& reviewed) {
               {"load", "served", "median", tail_name(reviewed.design.requirements), "busiest", ""}};
   for (const review::LoadPoint& point : reviewed.report.load.curve) {
     const std::string busiest =
-        "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0);
+        point.queue.empty()
+            ? "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0)
+            : point.queue + ", about " + strings::format_percent(point.queue_utilization, 0);
     const bool is_unsettled = !point.unsettled().empty();
     std::string problem = is_unsettled ? point.unsettled() : "does not hold";
     if (point.is_fragile) problem = "a burst brings it down";

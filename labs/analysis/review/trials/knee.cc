@@ -46,9 +46,10 @@ bool add_points(Runner& runner, const Design& design, std::vector<double> rates,
   return !rates.empty();
 }
 
-std::string group_that_gives_way(const LoadPoint& bad) {
-  if (!bad.behind.empty() && bad.utilization < kSaturated) return bad.behind;
-  return bad.utilization >= kGivesWay ? bad.busiest : "";
+void name_what_gives_way(const LoadPoint& bad, LoadTest& test) {
+  test.full_queue = bad.queue_utilization >= kGivesWay ? bad.queue : "";
+  if (!bad.behind.empty() && bad.utilization < kSaturated) test.saturates = bad.behind;
+  else test.saturates = bad.utilization >= kGivesWay ? bad.busiest : "";
 }
 
 void narrow_down(Runner& runner, const Design& design, LoadTest& test) {
@@ -59,9 +60,9 @@ void narrow_down(Runner& runner, const Design& design, LoadTest& test) {
     const LoadPoint* const good = first_bad == curve.begin() ? nullptr : &first_bad[-1];
     test.knee = good != nullptr ? good->rate : 0;
     // Below its capacity, what a burst brings down need not be nearly full.
-    if (bad == nullptr || !bad->is_fragile)
-      test.saturates = bad != nullptr ? group_that_gives_way(*bad) : "";
-    const bool is_broken = good == nullptr && test.saturates.empty() && round > 1;
+    if (bad != nullptr && !bad->is_fragile) name_what_gives_way(*bad, test);
+    const bool is_broken =
+        good == nullptr && test.saturates.empty() && test.full_queue.empty() && round > 1;
     if (round == 7 || is_broken || !add_points(runner, design, next_rates(good, bad), 0.02, curve))
       return;
   }

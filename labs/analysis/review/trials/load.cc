@@ -42,6 +42,15 @@ std::string broker_that_refuses(const world::System& system, const outcome::Outc
   return "";
 }
 
+void name_fullest_queue(const LoadResult& load, LoadPoint& point) {
+  const double utilization = std::max(load.lock.utilization, load.pool.utilization);
+  if (utilization <= point.utilization) return;
+  point.queue_utilization = utilization;
+  point.queue = load.lock.utilization == utilization
+                    ? "lock at " + wording::group(load.lock.group)
+                    : "pool for " + wording::group(load.pool.calls.callee);
+}
+
 // A stretch may have sent rare requests far more often than the users do.
 double failed_share_of_real_mix(const LoadResult& stretch) {
   RequestClasses classes = request_classes(stretch.outcome);
@@ -365,6 +374,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
       .busiest = load.busiest.group,
       .utilization = load.busiest.utilization,
       .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
+  name_fullest_queue(load, load.point);
   if (!load.point.holds) load.contended_store = experiment.contended_store(from);
   if (load.failures.are_too_many() && load.busiest.utilization < kNearlyFull)
     load.busiest_in_outage = busiest_while_failing(experiment, load.outcome);

@@ -206,6 +206,21 @@ TEST(BusiestGroup, IsNamedBesideALockThatIsMostlyTaken) {
                                    {{"load", "40/s"}})));
 }
 
+TEST(LoadTable, NamesTheLockOrThePoolThatGivesWayWhileEveryNodeHasRoom) {
+  const auto full_queue = [](const std::string& groups) {
+    const LoadTest test = run_load_test(small_design("", groups, {{"load", "20/s"}}));
+    EXPECT_EQ(std::ranges::find(test.curve, test.knee, &LoadPoint::rate)->queue, test.full_queue);
+    return test.full_queue;
+  };
+  EXPECT_EQ(full_queue(api("settings.workers = 500, on.pay = 'locks.acquire all; wait 20ms'") +
+                       "{ name = 'locks', kind = 'coordination' }"),
+            "lock at `locks`");
+  EXPECT_EQ(full_queue(api("settings.workers = 500, on.view = 'rates.quote', settings.to.rates = { "
+                           "use_bulkhead = true, bulkhead = { calls = 1, wait = '1s' } }") +
+                       service("rates", "settings.workers = 200, on.quote = 'wait 40ms'")),
+            "pool for `rates`");
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};
