@@ -31,7 +31,7 @@ bool is_closer(const Attempt& one, const Attempt& other) {
 bool lacks_capacity(const Attempt& attempt) {
   return std::ranges::any_of(attempt.judgment.causes, [](const Cause& cause) {
     return cause.weakness.type == Type::bottleneck || cause.weakness.type == Type::backlog ||
-           cause.weakness.type == Type::no_headroom;
+           cause.weakness.type == Type::no_headroom || cause.weakness.type == Type::full_pool;
   });
 }
 

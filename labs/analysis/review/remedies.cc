@@ -17,7 +17,8 @@ namespace {
 using Action = Remedy::Action;
 
 // No kind needs to list these. A setting is skipped where a group does not have it.
-// In the settings of callers, `{deadline}` is how long the users wait.
+// In the settings of callers, `{deadline}` is how long the users wait, and `{more}` raises a
+// limit that the design has set.
 constexpr std::array kForAnyGroup{
     Remedy{.title = "Spread every group over the zones",
            .cures = {core::Weakness::one_zone},
@@ -75,7 +76,11 @@ constexpr std::array kForAnyGroup{
            .cures = {core::Weakness::errors},
            .settings = "rate_limit=false"},
     Remedy{.title = "Let more calls to {} run at a time",
+           .cures = {core::Weakness::full_pool, core::Weakness::errors},
+           .callers = "bulkhead.calls={more} bulkhead.workers={more} max_sessions={more}"},
+    Remedy{.title = "Lift the limit on calls to {}",
            .cures = {core::Weakness::full_pool},
+           .order = Remedy::Order::late,
            .callers = "use_bulkhead=false max_sessions=1024"},
     Remedy{.title = "Give calls to {} more time, and let more run at once",
            .cures = {core::Weakness::errors},
@@ -373,6 +378,18 @@ void replace_default_deadlines(world::System& system, const std::string& callee,
       change_settings(users, {{std::string(users.kind->descriptor.load.deadline), deadline}});
 }
 
+void change_connection(world::Group& caller, const Change& change, const std::string& settings) {
+  const std::string prefix = world::connection_prefix(change.group);
+  for (const std::string& setting : strings::split_nonempty<std::string>(settings, ' ')) {
+    const std::string name = prefix + setting.substr(0, setting.find('='));
+    const auto is_own = [&](const auto& entry) { return entry.first == name; };
+    if (!setting.ends_with("{more}")) apply_setting_list(caller, setting, prefix);
+    else if (std::ranges::any_of(caller.settings, is_own))
+      change_settings(caller,
+                      {{name, core::text(std::ceil(number_of(caller, name) * change.growth))}});
+  }
+}
+
 bool applies_to(const Remedy& remedy, const world::Kind& kind) {
   return std::ranges::count(kForAnyGroup, remedy) > 0 ||
          std::ranges::count(kind.descriptor.remedies, remedy) > 0;
@@ -410,8 +427,7 @@ std::string apply_change(const Change& change, Design& design) try {
   const std::string callers =
       strings::replace_all(std::string(remedy.callers), "{deadline}", deadline);
   if (callers != remedy.callers) replace_default_deadlines(system, change.group, deadline);
-  for (world::Group& caller : system.groups)
-    apply_setting_list(caller, callers, world::connection_prefix(change.group));
+  for (world::Group& caller : system.groups) change_connection(caller, change, callers);
   world::remove_ignored_settings(system);
   const std::size_t number = act(change, design, system, *group);
   if (guide::format_system_toml(system) == guide::format_system_toml(design.system)) return "";

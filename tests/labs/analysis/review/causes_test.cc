@@ -71,6 +71,10 @@ TEST(NamedCause, IsAFullPoolAndNotTheIdleCalleeBehindIt) {
                       small_design("", groups, {{"load", "220/s"}})));
   EXPECT_TRUE(ends_as(Status::met, "wait for a bulkhead slot",
                       small_design("", groups, {{"load", "160/s"}})));
+  // A bulkhead is there for a reason, so the fix keeps it.
+  const std::string fixed =
+      summary_of(quick_review(small_design("", groups, {{"load", "220/s"}}), /*tries_fixes=*/true));
+  EXPECT_TRUE(program::has(fixed, "the fix sets `to.rates.bulkhead.calls=4`.")) << fixed;
 }
 
 TEST(NamedCause, IsAShortWaitForASessionIfTheRestWouldBeFastEnough) {
