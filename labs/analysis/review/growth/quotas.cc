@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/incidents/coincidences.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
@@ -55,7 +56,8 @@ double share_over_quotas(const Inflow& counters, const KeySkew& skew) {
 }
 
 std::string describe_overflow(const Inflow& counters, double share) {
-  return "the long run, up to " + wording::percent(share) + " of the requests find a `limit` of " +
+  const std::string how_many = share < 1e-4 ? "a few" : "up to " + wording::percent(share);
+  return "the long run, " + how_many + " of the requests find a `limit` of " +
          wording::group(counters.write.service->name) + " used up, since " +
          (counters.clearing == Inflow::Clearing::periodic
               ? "some counters get more than their share."
@@ -182,12 +184,14 @@ std::string gap_in_quota_chances(const Design& design, const LoadResult& usual, 
   return "";
 }
 
-// A counter that starts anew within a minute is left to the bursts of coincidences.h.
+// If a counter soon starts anew, a refused message may still be in time. Only a burst can tell.
 std::string gap_in_quotas_of_messages(const Design& design, const LoadResult& usual) {
   const world::System system = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(system, usual.actions);
   for (const Inflow& counters : counters_of(design, uses, /*includes_peak=*/true)) {
-    if (!counters.write.is_sent_as_message() || counters.lifetime <= 60) continue;
+    if (!counters.write.is_sent_as_message() ||
+        has_burst_for(counters.lifetime, design.requirements.peak))
+      continue;
     const double spare = 0.1 / (counters.gross_rate * kWeek + 1);
     if (std::string gap = gap_in_quota(system, uses, counters, usual, spare); !gap.empty())
       return gap;

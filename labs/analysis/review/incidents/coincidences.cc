@@ -17,6 +17,8 @@ using namespace std::chrono_literals;
 
 // A window with more requests than that is hardly ever much fuller than usual.
 constexpr double kMostInWindow = 2000;
+// In seconds. Each window is four times as long as the last.
+constexpr double kShortestWindow = 1.0 / 1024, kLongestWindow = 64;
 
 // Some endpoints of one group of users, each with its rate.
 struct Stream {
@@ -64,7 +66,7 @@ void add_bursts(const Stream& stream, const std::vector<std::string>& keys, doub
                 double streams, double horizon, std::vector<Burst>& bursts) {
   const double rate = share * stream.rate();
   int most = 1;
-  for (double window = 1.0 / 1024; window <= 64 && rate * window <= kMostInWindow; window *= 4)
+  for (double window = kShortestWindow; has_burst_for(window, rate); window *= 4)
     if (const int requests = densest_arrivals(rate, window, horizon, streams); requests > most) {
       most = requests;
       bursts.push_back({.stream = stream,
@@ -164,6 +166,12 @@ int densest_arrivals(double rate, double window, double horizon, double streams)
   double occurrences = streams * rate * horizon * std::exp(log_chance);
   while ((occurrences *= mean / (others + 1)) >= kWorthATrial) ++others;
   return others + 1;
+}
+
+bool has_burst_for(double period, double rate) {
+  double window = kShortestWindow;
+  while (window < period && window <= kLongestWindow) window *= 4;
+  return window <= kLongestWindow && rate * window <= kMostInWindow;
 }
 
 Doubt gap_in_coincidences(Runner& runner, const Design& design, const LoadResult& load,

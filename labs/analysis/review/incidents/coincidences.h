@@ -10,6 +10,9 @@ namespace review {
 // `horizon`. All times are in seconds.
 int densest_arrivals(double rate, double window, double horizon, double streams = 1);
 
+// Whether one of the bursts is as long as that period, at that rate.
+bool has_burst_for(double period, double rate);
+
 // `load` must hold. It lasts that many seconds in a week.
 Doubt gap_in_coincidences(Runner& runner, const Design& design, const LoadResult& load,
                           double horizon);

@@ -441,6 +441,7 @@ const KnownDesign kKnownDesigns[] = {
     {"page-fills-its-cache-by-hand", "latency", "`page` requests"},
     {"stated-writes-fill-the-disk", "load", "each disk of `db`"},
     {"one-key-has-a-long-list", "", "far more than in these runs"},
+    {"busy-subscriber-has-a-limit-each-minute", "", "a few of the requests find a `limit`"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
