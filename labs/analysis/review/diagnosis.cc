@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "labs/analysis/review/growth/growth.h"
+#include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/trials/slow_request.h"
@@ -432,19 +433,6 @@ Causes diagnose_duplicates(const LoadResult& load) {
   return causes;
 }
 
-// No budget applies to what a client library repeats by itself.
-std::string advice_for_storm(const LoadResult& load) {
-  double repeated = 0;
-  for (const core::NodeId node : nodes_of(load.system, load.busiest.group))
-    if (load.outcome.nodes[node - 1].has_library) repeated += load.usage.nodes[node].retries;
-  for (const outcome::Connection& calls : load.outcome.connections)
-    if (calls.callee == load.busiest.group) repeated -= 2 * static_cast<double>(calls.retries);
-  return repeated > 0 ? " The client library of " + wording::group(load.busiest.group) +
-                            " repeats slow calls. Raise `attempt_timeout` on the connections to "
-                            "it, or give it more headroom."
-                      : " Give retries a budget, or shed load.";
-}
-
 Cause diagnose_overload(const LoadResult& load) {
   const Busiest& busiest = load.busiest;
   const std::string at = load.occasion + ", ", name = wording::group(busiest.group);
@@ -499,6 +487,11 @@ Cause diagnose_overload(const LoadResult& load) {
       .suspects = other_saturated_groups(load)};
   for (const std::string& other : cause.suspects)
     cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
+  cause.may_be_storm = amplification(load) >= 1.5;
+  if (cause.may_be_storm)
+    cause.weakness.sentence += " Retries make its load " +
+                               strings::format_fixed(amplification(load), 1) + " times as high." +
+                               advice_for_storm(load);
   return cause;
 }
 

@@ -11,6 +11,7 @@ struct Cause {
   double growth = 2;                    // If it lacks capacity: how many times as much it needs.
   double severity = 1;                  // Less for an outage that ends.
   bool needs_workers = false;  // Rather than nodes, which would each have a queue of their own.
+  bool may_be_storm = false;  // Without repeated calls, it may have all the capacity that it needs.
 };
 using Causes = std::vector<Cause>;
 
@@ -23,9 +24,7 @@ Causes diagnose_data(const Design& design);
 // search hits the moment between the two.
 Causes diagnose_dual_writes(const world::System& system);
 Causes diagnose_duplicates(const LoadResult& load);  // Of messages, without any fault.
-// For a system that stays down: which retries to stop. It begins with a space.
-std::string advice_for_storm(const LoadResult& load);
-Cause diagnose_overload(const LoadResult& load);  // One that does not hold.
+Cause diagnose_overload(const LoadResult& load);     // One that does not hold.
 Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load);
 Cause diagnose_staleness(const world::System& system, const Finding& search);
 }  // namespace review

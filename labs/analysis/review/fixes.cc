@@ -55,6 +55,10 @@ std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) 
     std::stable_partition(remedies.begin(), remedies.end(), [](const Remedy* remedy) {
       return remedy->action == Remedy::Action::add_workers;
     });
+  if (cause.may_be_storm) {
+    const std::vector<const Remedy*> calming = remedies_for(design.system, Type::retry_storm);
+    remedies.insert(remedies.begin(), calming.begin(), calming.end());
+  }
   for (const Remedy* remedy : remedies) {
     Design changed = design;
     Changes changes;

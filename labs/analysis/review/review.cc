@@ -238,8 +238,7 @@ class Reviewer {
     const Spike spike = try_spike(examination_.baseline());
     report_.load.tenfold = describe_spike(spike);
     report_.load.tenfold_run = spike.after.run;
-    if (const auto storm = diagnose_retries(examination_.baseline(), spike))
-      add_weaknesses({*storm});
+    if (const auto storm = diagnose_retries(spike)) add_weaknesses({*storm});
     for (const FaultType type : {FaultType::node_dies, FaultType::slow, FaultType::cut_off,
                                  FaultType::zone_lost, FaultType::region_lost}) {
       begin("Breaking each part", 0.97);

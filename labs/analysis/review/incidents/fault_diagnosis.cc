@@ -1,5 +1,6 @@
 #include "labs/analysis/review/incidents/fault_diagnosis.h"
 
+#include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -9,16 +10,6 @@ namespace review {
 namespace {
 
 using Type = Weakness::Type;
-
-Usage::Node usage_of_group(const world::System& system, const Usage& usage,
-                           const std::string& group) {
-  Usage::Node sum;
-  for (const core::NodeId node : nodes_of(system, group)) {
-    sum.calls += usage.nodes[node].calls;
-    sum.retries += usage.nodes[node].retries;
-  }
-  return sum;
-}
 
 // The largest share that any of its shards has lost.
 double share_lost(const world::System& system, const world::Group& group, const Nodes& victims) {
@@ -264,21 +255,18 @@ Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial) {
                         impact.run}}};
 }
 
-std::optional<Cause> diagnose_retries(const Baseline& baseline, const Spike& spike) {
-  const world::System& system = baseline.warm->system();
+std::optional<Cause> diagnose_retries(const Spike& spike) {
   const std::string group = spike.during.point.busiest;
-  const Usage::Node messages = usage_of_group(system, spike.during.usage, group);
+  const double times = amplification(spike.during);
   const bool stays_down = !spike.after.recovery && spike.after.busiest.utilization >= kSaturated;
-  if (messages.retries <= (stays_down ? 0.3 : 1) * messages.calls || spike.during.point.holds)
-    return std::nullopt;
-  return Cause{
-      .weakness = {
-          Type::retry_storm, group,
-          "When " + wording::group(group) + " is overloaded, retries make its load " +
-              strings::format_fixed(1 + messages.retries / std::max(1.0, messages.calls), 1) +
-              " times as high" + (stays_down ? ", and keep it down afterwards." : ".") +
-              " They need a budget.",
-          spike.after.run}};
+  if (times <= (stays_down ? 1.3 : 2) || spike.during.point.holds) return std::nullopt;
+  return Cause{.weakness = {Type::retry_storm, group,
+                            "When " + wording::group(group) +
+                                " is overloaded, retries make its load " +
+                                strings::format_fixed(times, 1) + " times as high" +
+                                (stays_down ? ", and keep it down afterwards." : ".") +
+                                advice_for_storm(spike.during),
+                            spike.after.run}};
 }
 
 }  // namespace review

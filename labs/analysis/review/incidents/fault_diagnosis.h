@@ -26,6 +26,6 @@ std::optional<Cause> find_lost_write(Runner& runner, const Baseline& baseline,
                                      const std::string& group);
 // For a group that is slow or cut off: the harm beyond the requests that need it.
 Causes diagnose_side_effects(const Baseline& baseline, const Trial& trial);
-std::optional<Cause> diagnose_retries(const Baseline& baseline, const Spike& spike);
+std::optional<Cause> diagnose_retries(const Spike& spike);
 
 }  // namespace review

@@ -8,6 +8,7 @@
 #include "labs/analysis/review/growth/measured_growth.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/incidents/faults.h"
+#include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/rare_failures.h"
@@ -434,8 +435,8 @@ Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadRe
     return {};
   return {"But chance alone may build a queue of " + wording::time(wait) +
               (seems_idle ? "" : " at " + wording::group(run.point.busiest)) +
-              ". Such a burst does not pass: long after it, " + after.failures.clause() + "." +
-              advice_for_storm(after),
+              ". It does not recover from that: long after the burst, " + after.failures.clause() +
+              "." + advice_for_storm(after),
           after.point.run};
 }
 

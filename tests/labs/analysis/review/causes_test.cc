@@ -225,6 +225,27 @@ TEST(LoadTable, NamesTheLockOrThePoolThatGivesWayWhileEveryNodeHasRoom) {
             "pool for `rates`");
 }
 
+// Its disk would be 75 % busy. But the library repeats each call that has waited for 200 ms.
+TEST(NamedCause, IsAStormOfRetriesIfTheyAreWhatFillsADisk) {
+  const std::string summary = summary_of(quick_review(
+      small_design("",
+                   api("settings.workers = 200, on.view = 'db.get'") +
+                       "{ name = 'db', kind = 'replica', count = 1, machine.page_read = '10ms' }",
+                   {{"load", "85/s"}, {"data", "500 GB"}}),
+      /*tries_fixes=*/true));
+  EXPECT_TRUE(program::has(summary, "The client library of `db` repeats slow calls")) << summary;
+  EXPECT_TRUE(program::has(summary, "Fix: Wait longer for `db` before a call is repeated. Holds"))
+      << summary;
+}
+
+TEST(NamedCause, IsNoRetryIfNothingRetries) {
+  EXPECT_TRUE(ends_as(Status::not_measured, "whose callers have given up",
+                      small_design("",
+                                   "{ name = 'api', kind = 'service', machine.size = 'small', "
+                                   "settings.workers = 200, on.render = 'work exponential(19ms)' }",
+                                   {{"load", "93/s"}}, {{"soak_events", "0.2"}})));
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};

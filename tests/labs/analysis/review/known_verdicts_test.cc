@@ -384,7 +384,7 @@ const KnownDesign kKnownDesigns[] = {
     {"migration-reads-the-old-store-first", "consistency", "the answer of `view`"},
     {"browser-cache-hides-replicas", "consistency", "in place of longer faults"},
     {"undo-wipes-an-earlier-write", "", "needs no `undo`"},
-    {"pool-starts-a-storm", "", "Such a burst does not pass"},
+    {"pool-starts-a-storm", "", "It does not recover from that"},
     {"rare-service-scales-to-one", "survive", "`export`"},
     {"idempotency-key-comes-first", "", "before its work"},
     {"cart-is-built-on-a-fallback", "", "has not come from the store"},
