@@ -345,7 +345,10 @@ Cause diagnose_errors(const LoadResult& load) {
   const world::Group& hop = load.lock.utilization >= kNearlyFull
                                 ? *load.system.find(load.lock.group)
                                 : slowest_hop(load, failing_users(load));
-  const std::string timeout = describe_short_timeout(load);
+  // More time is no cure for a queue that is often long.
+  const bool queues = load.busiest.utilization > kQueuesUp && hop.name == load.busiest.group &&
+                      load.busiest_in_outage.utilization >= kNearlyFull;
+  const std::string timeout = queues ? "" : describe_short_timeout(load);
   const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
   Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
               .suspects = all_groups(load.system)};

@@ -18,7 +18,6 @@ using namespace std::chrono_literals;
 
 // So many requests take about a second to simulate.
 constexpr double kAffordableRequests = 30'000;
-constexpr double kQueuesUp = 0.7;  // Above this utilization, a queue decides the tail.
 
 Effort curve_effort(const Design& design) {
   return {

@@ -246,6 +246,14 @@ TEST(NamedCause, IsNoRetryIfNothingRetries) {
                                    {{"load", "93/s"}}, {{"soak_events", "0.2"}})));
 }
 
+TEST(NamedCause, IsTheQueueInWhichRequestsTimeOut) {
+  EXPECT_TRUE(ends_as(Status::missed, "all workers of `api` are busy",
+                      small_design("request = { browse = 9, report = 1 }",
+                                   "{ name = 'api', kind = 'service', settings.workers = 4, "
+                                   "on.browse = 'work 2ms', on.report = 'work 300ms' }",
+                                   {{"load", "106/s"}})));
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};
