@@ -236,9 +236,12 @@ bool is_hot_spot(const LoadResult& load) {
 Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) {
   const Busiest& busiest = load.busiest;
   const bool is_hot = is_hot_spot(load);
+  const std::string resource = busiest.resource == core::Resource::network
+                                   ? "a link or the network card"
+                                   : "the " + core::text(busiest.resource);
   return {.weakness = {is_hot ? Type::hot_spot : Type::bottleneck, busiest.group,
-                       "The slowest requests queue for the " + core::text(busiest.resource) +
-                           " of " + (is_hot ? "one node of " : "") + wording::group(busiest.group) +
+                       "The slowest requests queue for " + resource + " of " +
+                           (is_hot ? "one node of " : "") + wording::group(busiest.group) +
                            ", which is " + wording::percent(busiest.utilization) + " busy" +
                            (is_hot ? ", while the group is " +
                                          wording::percent(busiest.group_utilization) + " busy."
@@ -262,6 +265,8 @@ bool is_met_without(double share, const SlowRequests& slow, const Design& design
 
 // Whether requests queue at the busiest group, and that takes most of their time or decides the verdict.
 bool is_queue_decisive(const SlowRequests& slow, const LoadResult& load, const Design& design) {
+  // A trace does not tell the wait for a network card from the way itself.
+  if (load.busiest.resource == core::Resource::network && slow.share_of("") > 0.5) return true;
   double queued = 0;
   for (const SlowRequests::Part& part : slow.parts)
     if (part.group == load.busiest.group && part.activity.cause != requests::Cause::lock &&

@@ -254,6 +254,14 @@ TEST(NamedCause, IsTheQueueInWhichRequestsTimeOut) {
                                    {{"load", "106/s"}})));
 }
 
+TEST(NamedCause, IsABusyNetworkCardAndNotTheDistance) {
+  EXPECT_TRUE(ends_as(Status::missed, "queue for a link or the network card of `api`",
+                      small_design("value_bytes = '250kB', to.api.attempt_timeout = '1s'",
+                                   "{ name = 'api', kind = 'replica', count = 1, "
+                                   "machine.network_bandwidth = '12.5MB' }",
+                                   {{"load", "40/s, 0 % writes"}, {"latency", "p99 < 100 ms"}})));
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};
