@@ -493,6 +493,7 @@ Cause diagnose_overload(const LoadResult& load) {
                        describe_held_workers(load),
                    run},
       .suspects = other_saturated_groups(load)};
+  if (fails && load.point.waits_grow) cause.weakness.sentence += " Its queue is still growing.";
   for (const std::string& other : cause.suspects)
     cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
   cause.may_be_storm = amplification(load) >= 1.5;

@@ -548,7 +548,10 @@ Spike try_spike(const Baseline& baseline) {
   experiment.set_pace(
       {.factor =
            std::clamp(design.assumptions.simulated_rate / design.requirements.load, 1.0, 10.0)});
-  experiment.run_for(1s);
+  // Until the first users give up, a queue only grows.
+  experiment.run_for(
+      std::clamp<core::Duration>(2 * longest_deadline(design.system), 1s,
+                                 std::max<core::Duration>(1s, 2 * affordable_time(experiment))));
   Spike spike{.during = measure_until_stable(experiment, design, kBriefEffort), .after = {}};
   experiment.set_pace(usual);
   spike.after = wait_out(experiment, baseline, experiment.now(), {});

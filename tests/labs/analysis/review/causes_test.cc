@@ -262,6 +262,18 @@ TEST(NamedCause, IsABusyNetworkCardAndNotTheDistance) {
                                    {{"load", "40/s, 0 % writes"}, {"latency", "p99 < 100 ms"}})));
 }
 
+// It can serve at most a sixth of them, and the others wait ten seconds before they fail.
+TEST(TenfoldLoad, LastsUntilTheUsersGiveUp) {
+  const Report report = run_review(
+      small_design(
+          "deadline = '10s', to.api.timeout = '10s'",
+          "{ name = 'api', kind = 'service', settings.workers = 10, on.pay = 'wait 100ms' }",
+          {{"load", "60/s"}}),
+      {});
+  EXPECT_TRUE(std::regex_search(report.load.tenfold, std::regex("and (8[1-9]|9.|100) % of")))
+      << report.load.tenfold;
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};
