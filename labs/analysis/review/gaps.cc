@@ -13,6 +13,7 @@
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/rare_harm.h"
@@ -212,8 +213,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
            " writes. Set the rate and the mix of each group of users, and leave the share out of "
            "the load.";
   if (std::string gap = gap_in_shares(design.system); !gap.empty()) return gap;
-  if (topic == Topic::budget && load.failures.requests.failed_share() >= 0.1)
-    return "But failed requests cause less traffic. Make it hold the load first.";
+  if (topic == Topic::budget && !has_known_traffic(load))
+    return "But failures and retries change the traffic. Make it hold the load first.";
   if (!diagnose_data(design).empty())
     return "But that was with disks of any size. Make the data fit first.";
   if (topic == Topic::budget) return gap_in_cost(design, load);

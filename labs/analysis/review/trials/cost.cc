@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/growth/grown_traffic.h"
 #include "labs/analysis/review/growth/growth.h"
+#include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/wording.h"
@@ -65,7 +66,10 @@ Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
     cost.items.push_back({"Storage", "no size of the data is given", 0});
   if (added > kGigabyte)
     cost.storage += add_bytes("Storage for a month of new data", added, prices.storage_price);
-  const double runs_in_month = usual.point.load_run.scale * kMonth / seconds(usage.length);
+  // The retries of an overloaded system end once it holds its load.
+  const double repeats = has_known_traffic(usual) ? 1 : amplification(usual);
+  const double runs_in_month =
+      usual.point.load_run.scale * kMonth / seconds(usage.length) / repeats;
   const double answers = usage.user_bytes * runs_in_month;
   const double aged = std::max(answers, answer_bytes(design, usual) * kMonth);
   // What answers gain with age takes the same way as those that were measured, and may cross several borders.
@@ -83,6 +87,10 @@ Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
                             prices.region_traffic_price);
   cost.traffic += add_bytes("Traffic to users", aged, prices.user_traffic_price);
   return cost;
+}
+
+bool has_known_traffic(const LoadResult& load) {
+  return load.failures.requests.failed_share() < 0.1;
 }
 
 double cost_of_outages(const Cost& cost, double availability) {

@@ -10,5 +10,7 @@ double price_of_nodes(const world::System& system, const world::Group& group,
 Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak = nullptr);
 // Of the requests that fail in a month.
 double cost_of_outages(const Cost& cost, double availability);
+// Failed requests send less than others, and their retries send more.
+bool has_known_traffic(const LoadResult& load);
 
 }  // namespace review

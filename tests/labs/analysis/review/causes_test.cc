@@ -274,6 +274,14 @@ TEST(TenfoldLoad, LastsUntilTheUsersGiveUp) {
       << report.load.tenfold;
 }
 
+TEST(Budget, IsNotMissedForTheRetriesOfAnOverloadedSystem) {
+  EXPECT_TRUE(ends_as(Status::not_measured, "Make it hold the load first",
+                      small_design("value_bytes = '250kB'",
+                                   "{ name = 'api', kind = 'replica', count = 1, "
+                                   "machine.network_bandwidth = '12.5MB' }",
+                                   {{"load", "55/s, 0 % writes"}, {"budget", "$5000"}})));
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};

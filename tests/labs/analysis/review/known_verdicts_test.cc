@@ -19,7 +19,7 @@ const KnownDesign kKnownDesigns[] = {
     {"one-cell-gets-most-uploads", "load", "each disk of `db`"},
     {"hot-cell-fills-at-the-peak", "load", "if the peak lasts"},
     {"popular-keys-may-share-a-cell", "", "may land together"},
-    {"failed-uploads-cost-nothing", "load", "less traffic"},
+    {"failed-uploads-cost-nothing", "load", "change the traffic"},
     {"hourly-mail-is-retried-late", "", "that they are late"},
     {"rare-mail-is-retried-late", "", "that they are late"},
     {"rare-mail-is-retried-soon", "", ""},
