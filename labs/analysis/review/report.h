@@ -20,6 +20,7 @@ struct LoadPoint {
   bool waits_grow = false;     // So the figures above depend on how long it has run.
   bool is_over_limit = false;  // They will grow once the burst of a rate limit is used up.
   bool is_rough = false;       // A node is so busy that a longer run may have a far longer tail.
+  double tail_error = 0;       // Of a rough one: two standard errors, as a share of it.
   bool is_fragile = false;     // It has these figures until a burst brings it down for good.
   std::string busiest{};       // The group of the busiest node,
   double utilization = 0;      // and how busy that is, from 0 to 1.

@@ -142,11 +142,15 @@ Table load_table(const Reviewed& reviewed) {
       else if (std::isfinite(ms) && point.is_rough) bound = "roughly ";
       return figure(is_unsettled ? "rising" : bound + wording::milliseconds(ms), point.run);
     };
+    Cell tail = latency(point.tail_ms);
+    if (point.holds && point.is_rough && std::isfinite(point.tail_ms) && point.tail_error > 0.15)
+      tail.text = wording::milliseconds(point.tail_ms) + " ± " +
+                  strings::format_percent(point.tail_error, 0);
     table.rows.push_back(
         {{wording::rate(point.rate)},
          figure(is_unsettled ? "not all" : wording::rate(point.served), point.load_run),
          latency(point.median_ms),
-         latency(point.tail_ms),
+         tail,
          point.busiest.empty() ? Cell{} : figure(busiest, point.load_run),
          point.holds ? Cell{"holds", Tone::good}
                      : Cell{point.behind.empty() ? problem : "`" + point.behind + "` falls behind",

@@ -301,6 +301,7 @@ void LoadResult::set_tail(const LoadResult& other) {
   tail = other.tail;
   point.median_ms = tail.median_ms;
   point.tail_ms = tail.ms;
+  point.tail_error = other.point.tail_error;
   point.run = other.point.run;
 }
 
@@ -379,6 +380,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
     load.busiest_in_outage = busiest_while_failing(experiment, load.outcome);
   load.point.is_rough = (fullest_queue(load) > kQueuesUp || load.tail.relative_error > 0.08) &&
                         !has_precise_tail(load);
+  load.point.tail_error = 2 * std::max(load.tail.relative_error, error_of_queue(load));
   if (const auto& latency = design.requirements.latency;
       latency && load.tail.ms <= core::to_ms(latency->limit) &&
       load.tail.ms * (1 + 2 * error_of_queue(load)) > core::to_ms(latency->limit))

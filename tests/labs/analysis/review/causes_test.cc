@@ -282,6 +282,20 @@ TEST(Budget, IsNotMissedForTheRetriesOfAnOverloadedSystem) {
                                    {{"load", "55/s, 0 % writes"}, {"budget", "$5000"}})));
 }
 
+TEST(LoadTable, GivesTheMarginOfATailThatHasNotSettled) {
+  const Design design = small_design(
+      "deadline = '20s', to.api.timeout = '20s'",
+      "{ name = 'api', kind = 'service', count = 1, on.view = 'work exponential(10ms)', "
+      "settings = { workers = 1, time = '0ms' } }",
+      {});
+  Runner runner{.go_on = [] { return true; }};
+  for (const LoadPoint& point : measure_curve(runner, design, {93, 95})) {
+    const double expected_ms = 1000 * std::log(100) / (100 - point.rate);
+    EXPECT_NEAR(point.tail_ms, expected_ms, point.tail_error * point.tail_ms) << point.rate;
+    EXPECT_LT(point.tail_error, 1) << point.rate;
+  }
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};
