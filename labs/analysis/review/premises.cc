@@ -58,11 +58,12 @@ std::string premise_of_peak(const Design& design) {
 std::string premise_of_locks(const LoadResult& load) {
   for (const outcome::Connection& calls : load.outcome.connections)
     if (load.system.find(calls.callee)->contract.offer.is_lock() &&
-        calls.answer_ms > load.outcome.all.waited_ms / 3)
-      return " Requests also wait " +
+        calls.answer_ms > load.outcome.all.waited_ms / 3 &&
+        groups_that_users_wait_for(load.system).contains(calls.caller))
+      return " " + load.occasion + ", requests wait " +
              wording::milliseconds(calls.answer_ms /
                                    static_cast<double>(load.outcome.all.ended())) +
-             " for a lock at " + wording::group(calls.callee) +
+             " on average for a lock at " + wording::group(calls.callee) +
              (load.lock.group == calls.callee
                   ? ", which is taken about " + wording::percent(load.lock.utilization) +
                         " of the time."

@@ -210,7 +210,7 @@ class Reviewer {
           (is_budget ||
            judgments_[verdict.topic].causes.front().weakness.type != Weakness::Type::broken_rule))
         verdict.sentence += is_budget ? " No node can go without missing another requirement."
-                                      : " No known remedy helps.";
+                                      : " The review has found no fix to offer.";
       if (verdict.fix && verdict.topic <= Topic::latency && options_.is_thorough)
         add_curve(*verdict.fix);
     }

@@ -66,7 +66,7 @@ TEST(NamedCause, OfADoubleChargeIsTheRetryAndNoFault) {
   const std::string& sentence = report.verdicts.back().sentence;
   EXPECT_TRUE(program::has(sentence, "It took no fault")) << sentence;
   EXPECT_TRUE(program::has(sentence, "`{id}` in the same transaction")) << sentence;
-  EXPECT_FALSE(program::has(sentence, "No known remedy")) << sentence;
+  EXPECT_FALSE(program::has(sentence, "no fix to offer")) << sentence;
 }
 
 }  // namespace
