@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
 
@@ -62,17 +63,30 @@ core::Duration time_in_buffer(const world::Group& group) {
   return sum;
 }
 
+Period timer_of(const DataUse& step) {
+  return {step.origin->name, std::string(handlers::kSettingPrefix) + step.path.front().request,
+          step.period};
+}
+
+core::Duration measured_time_of_job(Examination& examination, const DataUse& step) {
+  return step.timing == DataUse::Timing::timer
+             ? time_of_job(examination.peak(), examination.design(), timer_of(step))
+             : core::Duration{};
+}
+
 // A row that comes just after a scan waits for the next one, and then for the work of that run. A slow
 // run is taken to last a whole period.
-core::Duration time_for_poll(const world::System& system, const DataUse& step) {
-  const Starts job = jobs_of(
-      {step.origin->name, std::string(handlers::kSettingPrefix) + step.path.front().request});
+core::Duration time_for_poll(Examination& examination, const DataUse& step) {
+  const world::System& system = examination.design().system;
+  const Starts job = jobs_of(timer_of(step));
   const std::set<std::string> subscribers = subscribers_behind(system, job);
   world::System awaited;
   for (const auto& [name, handler] : handlers_behind(system, job))
     if (name == step.origin->name || !subscribers.contains(name))
       awaited.groups.push_back(*system.find(name));
-  return longest_work(awaited) > step.period / 100 ? 2 * step.period : step.period;
+  // One run is measured, and another may find twice as many rows.
+  return std::max(longest_work(awaited) > step.period / 100 ? 2 * step.period : step.period,
+                  step.period + 2 * measured_time_of_job(examination, step));
 }
 
 // Its range moves with the clock, so it may pass over a row for any time.
@@ -122,7 +136,7 @@ Delay delay_before(Examination& examination, const DataUses& uses, const DataUse
               earlier.time > delay.time)
             delay = std::move(earlier);
     const world::System& system = examination.design().system;
-    delay.add(time_for_poll(system, step) + age_of_poll(system, uses, step), *step.origin);
+    delay.add(time_for_poll(examination, step) + age_of_poll(system, uses, step), *step.origin);
     delay.is_unbounded |= std::ranges::any_of(
         uses, [&](const DataUse& read) { return has_moving_range(read) && read.precedes(step); });
   }

@@ -218,6 +218,28 @@ std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Pe
   return std::nullopt;
 }
 
+core::Duration time_of_job(const LoadResult& load, const Design& design, const Period& timer) {
+  if (load.settled == nullptr || std::ranges::count(load.jobs, timer) == 0) return {};
+  Experiment experiment = *load.settled;
+  const core::Duration affordable = affordable_time(experiment);
+  if (!is_started_early(timer)) {
+    const core::Time due =
+        experiment.now() + 2 * timer.length - (experiment.now() - core::kStart) % timer.length;
+    if (due - experiment.now() > affordable)
+      run_lightly_for(experiment, due - affordable - experiment.now());
+    experiment.run_for(due - experiment.now());
+  }
+  const core::Time began = experiment.now();
+  if (is_started_early(timer)) experiment.start_job(timer);
+  const core::Duration longest = std::min(2 * timer.length, design.assumptions.longest_run);
+  core::Duration took{};
+  for (; took < longest && !experiment.has_run_job(timer, began); took = experiment.now() - began) {
+    if (took > affordable) slow_down_for(experiment, longest);
+    experiment.run_for(std::max<core::Duration>(2ms, took / 20));
+  }
+  return took;
+}
+
 std::vector<Period> working_jobs(Experiment& experiment, const Design& design) {
   std::vector<Period> timers = timers_of(experiment.system());
   std::erase_if(timers, [&](const Period& timer) {

@@ -19,5 +19,7 @@ std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Pe
 // The share of all requests that fail if such a stretch comes once in each period.
 double periodic_failures_of(const LoadResult& during, core::Duration period,
                             const LoadResult& steady);
+// How long one run of that timer takes, with the work that has come since the last. The load must hold.
+core::Duration time_of_job(const LoadResult& load, const Design& design, const Period& timer);
 
 }  // namespace review

@@ -439,6 +439,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"copies-pile-up-on-a-link", "load", "saturated"},
     {"namesake-fails", "load", "`search` requests of `staff`"},
     {"feed-crosses-a-narrow-link", "rules", "behind"},
+    {"poller-works-through-many-rows", "", "its work waits up to"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
