@@ -148,44 +148,97 @@ Delay delay_before(Examination& examination, const DataUses& uses, const DataUse
   return delay;
 }
 
-// A run may never have had a message for the one key whose lock a timer or a slow request holds.
-Delay longest_wait_for_lock(const world::System& system, const DataUses& uses,
-                            const std::string& subscriber) {
+// Of its own work, and of the pauses in its transaction.
+core::Duration time_of_step(const handlers::Action& action) {
+  if (action.is_work()) return action.work_time().mean();
+  core::Duration sum{};
+  for (std::size_t i = 1; i < action.arguments.size(); ++i)
+    if (core::Duration pause{}; action.arguments[i - 1] == core::name_of(transactions::Op::at) &&
+                                core::parse(action.arguments[i], pause))
+      sum += pause;
+  return sum;
+}
+
+// Of all its steps together. If the group has no such handler, its longest one counts.
+core::Duration time_of_handler(world::Group group, const std::string& name = "") {
+  std::map<std::string, core::Duration> times;
+  change_actions(group, [&](const handlers::Action& action, const std::string& handler,
+                            std::size_t) { times[handler] += time_of_step(action); });
+  if (times.contains(name)) return service_time(group) + times[name];
+  core::Duration longest{};
+  for (const auto& [handler, time] : times) longest = std::max(longest, time);
+  return service_time(group) + longest;
+}
+
+core::Duration time_of_call(const DataUse& call) {
+  return time_of_handler(*call.store, call.action.operation);
+}
+
+// It is held until its handler ends.
+core::Duration time_with_lock(Examination& examination, const DataUses& uses, const DataUse& held) {
+  core::Duration time = time_of_handler(*held.service, held.step.handler);
+  for (const DataUse& call : uses)
+    if (call.function == core::Function::call && held.precedes(call) && call.timing == held.timing)
+      time += time_of_call(call);
+  return std::max(time, measured_time_of_job(examination, held));
+}
+
+// Whether that call takes a whole node of several, so that only a few other calls queue behind it.
+bool can_block_one_node(const world::System& system, const DataUse& call) {
+  if (call.function != core::Function::call || call.store->count == 1) return false;
+  return number_of(*call.store, call.store->kind->descriptor.workers.count) == 1 ||
+         system.machine_of(*call.store).cores == 1;
+}
+
+// A run may never have had a message for the one lock, row or node that a timer or a slow request holds.
+Delay longest_wait_for_others(Examination& examination, const DataUses& uses,
+                              const world::Group& subscriber) {
+  const world::System& system = examination.design().system;
   const DataUses locks = trace_locks(system);
+  const core::Duration seen = longest_lag(examination, subscriber);
   Delay longest;
-  for (const DataUse& own : locks) {
-    const auto is_on_way = [&](const Hop& hop) {
-      return hop.caller->contract.offer.is_topic() && hop.callee->name == subscriber;
-    };
-    if (std::ranges::none_of(own.path, is_on_way)) continue;
-    for (const DataUse& held : locks) {
-      if (held.step == own.step || held.has_private_key() || !held.meets(own)) continue;
-      world::System holders{.groups = {*held.service}};
-      for (const DataUse& call : uses)
-        if (call.function == core::Function::call && held.precedes(call) &&
-            call.timing == held.timing && holders.find(call.store->name) == nullptr)
-          holders.groups.push_back(*call.store);
-      if (const core::Duration time = longest_work(holders); time > longest.time)
-        longest = {time, {"a lock that " + wording::group(held.service->name) + " holds"}};
-    }
+  const auto consider = [&](core::Duration time, const std::string& what, const DataUse& other) {
+    if (time > longest.time)
+      longest = {time, {what + " that " + wording::group(other.service->name) + " holds"}};
+  };
+  const auto is_needed_in = [&](const DataUses& all, const DataUse& other, auto meet) {
+    return std::ranges::any_of(all, [&](const DataUse& own) {
+      const auto is_on_way = [&](const Hop& hop) {
+        return delivers(hop) && hop.callee->name == subscriber.name;
+      };
+      return own.step != other.step && (own.*meet)(other) &&
+             std::ranges::any_of(own.path, is_on_way);
+    });
+  };
+  for (const DataUse& held : locks)
+    if (!held.has_private_key() && is_needed_in(locks, held, &DataUse::meets))
+      consider(time_with_lock(examination, uses, held), "a lock", held);
+  for (const DataUse& other : uses) {
+    if (other.is_in_transaction() && !other.has_private_key() &&
+        is_needed_in(uses, other, &DataUse::meets))
+      consider(time_of_step(other.action), "a row", other);
+    // If the runs have had so long a lag, they have met that call.
+    if (can_block_one_node(system, other) && time_of_call(other) > seen &&
+        is_needed_in(uses, other, &DataUse::has_same_store))
+      consider(time_of_call(other), "a node of " + wording::group(other.store->name), other);
   }
   return longest;
 }
 
 // A subscriber's lag is counted from its own message. That may be sent by another subscriber, which lags
 // too, or by a timer that polls for work, or wait for a cache to write back.
-Delay longest_delay_before(Examination& examination, const std::string& subscriber) {
+Delay longest_delay_before(Examination& examination, const world::Group& subscriber) {
   const DataUses uses = trace_data(examination.design().system);
   Delay longest;
   for (const DataUse& message : uses) {
-    if (!delivers(message.path.back()) || message.store->name != subscriber) continue;
+    if (!delivers(message.path.back()) || message.store->name != subscriber.name) continue;
     const Delay delay = delay_before(examination, uses, message);
     if (std::pair(delay.is_unbounded, delay.time) > std::pair(longest.is_unbounded, longest.time))
       longest = delay;
   }
-  const Delay lock = longest_wait_for_lock(examination.design().system, uses, subscriber);
-  longest.time += lock.time;
-  std::ranges::copy(lock.groups, std::back_inserter(longest.groups));
+  const Delay held = longest_wait_for_others(examination, uses, subscriber);
+  longest.time += held.time;
+  std::ranges::copy(held.groups, std::back_inserter(longest.groups));
   return longest;
 }
 
@@ -217,7 +270,7 @@ Judgment judge_lag(Examination& examination, const std::string& subscriber, core
                                   : "";
     if (lag <= limit) {
       Verdict verdict = verdict_of(Status::met, "no violation", sentence + scope, run);
-      add_doubt(verdict, {gap_before(longest_delay_before(examination, group), limit - lag)});
+      add_doubt(verdict, {gap_before(longest_delay_before(examination, candidate), limit - lag)});
       return {.verdict = verdict};
     }
     return missed_for({{.weakness = {Weakness::Type::backlog, group, sentence, run}}},

@@ -442,6 +442,8 @@ const KnownDesign kKnownDesigns[] = {
     {"stated-writes-fill-the-disk", "load", "each disk of `db`"},
     {"one-key-has-a-long-list", "", "far more than in these runs"},
     {"busy-subscriber-has-a-limit-each-minute", "", "a few of the requests find a `limit`"},
+    {"job-takes-one-shard", "", "a node of `index` that `cron` holds"},
+    {"lock-is-held-for-many-steps", "", "a lock that `cron` holds"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
