@@ -61,9 +61,9 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
     return "";
   std::vector<std::string> doubts;
   if (soak.further_dollars > 0)
-    doubts.push_back("the traffic keeps growing, and may cost " +
-                     wording::dollars(soak.further_dollars) +
-                     " more after a week. Look for messages or answers that grow with the data.");
+    doubts.push_back(
+        "the traffic keeps growing, and may cost " + wording::dollars(soak.further_dollars) +
+        " more in the first month. Look for messages or answers that grow with the data.");
   if (dead_letters > 0)
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");

@@ -41,7 +41,7 @@ Usage grown_traffic(const Design& design, const LoadResult& usual, Grown what) {
   const world::System system = system_under_load(design, design.requirements.load);
   const DataUses uses = trace_data(system, usual.actions);
   const double key_share = usual.key_skew.same_key_chance;
-  const Inflows inflows = inflows_of(uses, key_share);
+  const Inflows inflows = aged_to(inflows_of(uses, key_share), kBilledAge);
   const auto size_of = [&](const DataUse& use) {
     return use.is_answer == (what == Grown::answers) ? grown_bytes(uses, inflows, use, key_share)
                                                      : 0;

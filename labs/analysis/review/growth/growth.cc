@@ -224,9 +224,8 @@ std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, d
 std::string what_runs_out(const world::System& system, const DataUses& uses,
                           const Requirements& required, const LoadResult& usual, double time) {
   const double hottest = usual.key_skew.hottest_share;
-  // What nothing clears grows as much in that time as it would in one week at a higher rate.
-  Inflows inflows = inflows_with_peak(uses, usual.key_skew.same_key_chance, required);
-  for (Inflow& inflow : inflows) inflow.speed_up(std::clamp(inflow.lifetime, kWeek, time) / kWeek);
+  const Inflows inflows =
+      aged_to(inflows_with_peak(uses, usual.key_skew.same_key_chance, required), time);
   for (const Inflow& all : inflows) {
     const Inflow hot = hottest_key_of(all, hottest);
     const std::string writer = wording::group(hot.write.service->name);
@@ -278,8 +277,8 @@ double share_sent_by(const world::Group& users, const outcome::Outcome& outcome)
 }
 
 // Per second.
-double aged_answer_bytes(const DataUses& uses, const LoadResult& usual) {
-  const Inflows inflows = inflows_of(uses);
+double aged_answer_bytes(const DataUses& uses, const LoadResult& usual, double age) {
+  const Inflows inflows = aged_to(inflows_of(uses), age);
   double bytes = 0;
   for (DataUse read : uses) {
     // The answer to a blind write has all siblings, as that to a get does.
@@ -357,7 +356,7 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
              (use.reads() ? " reads" : " sends") + " grows to " + strings::format_bytes(bytes) +
              " in a week, and was still small. Add a step that clears it, or read less of it.";
   }
-  const double answers = aged_answer_bytes(uses, usual) / usual.point.load_run.scale;
+  const double answers = aged_answer_bytes(uses, usual, kWeek) / usual.point.load_run.scale;
   if (answers > kNoticeable / 2 + 2 * usual.usage.user_bytes / seconds(usual.usage.length))
     return "But most reads found nothing, while in a week they return " +
            strings::format_bytes(answers) +
@@ -501,7 +500,8 @@ std::string gap_in_growth(const Design& design, const LoadResult& usual) {
 
 double answer_bytes(const Design& design, const LoadResult& usual) {
   return aged_answer_bytes(
-      trace_data(system_under_load(design, design.requirements.load), usual.actions), usual);
+      trace_data(system_under_load(design, design.requirements.load), usual.actions), usual,
+      kBilledAge);
 }
 
 double snapshots_of(const world::Group& store, const world::Group& backup) {

@@ -28,7 +28,7 @@ struct Shortage {
 Shortage first_shortage(const Design& design, const LoadResult& usual);
 // Why growth may overturn what a run has shown, and what to do. Empty if it does not.
 std::string gap_in_growth(const Design& design, const LoadResult& usual);
-// The bytes of stored values that named endpoints return each second, once the stores have filled for a week.
+// The bytes of stored values that named endpoints return each second, as a mean of the first month.
 double answer_bytes(const Design& design, const LoadResult& usual);
 
 double copies_with_backups(const world::System& system, const world::Group& store);

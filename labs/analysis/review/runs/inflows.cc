@@ -438,6 +438,12 @@ double value_bytes(const DataUses& uses, const DataUse& write) {
   return own_bytes(write) + occurrences(write.value, "{result}") * found;
 }
 
+Inflows aged_to(Inflows inflows, double length) {
+  for (Inflow& inflow : inflows)
+    inflow.speed_up(std::clamp(inflow.lifetime, kWeek, length) / kWeek);
+  return inflows;
+}
+
 Inflow hottest_key_of(Inflow inflow, double key_share) {
   const double skew = skew_of(inflow.write, key_share);
   const double drained = inflow.drain_rate / inflow.keys;

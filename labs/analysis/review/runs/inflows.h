@@ -10,6 +10,8 @@ namespace review {
 
 inline constexpr double kDay = 86'400, kWeek = 7 * kDay,
                         kMonth = guide::Phrase::kSecondsInMonth;  // Seconds.
+// A bill is for the first month. What grows all that time has its mean size at this age.
+inline constexpr double kBilledAge = kMonth / 2;
 inline constexpr double kCountless = std::numeric_limits<double>::infinity();
 
 // All writes to the keys of one pattern.
@@ -54,6 +56,8 @@ Inflows inflows_of(const DataUses& uses, double key_share = 0);
 Inflows inflows_with_peak(DataUses uses, double key_share, const Requirements& required,
                           double length = kWeek);
 double mean_load(const Requirements& required);  // Of a week, with its peak.
+// What nothing clears grows as much in that many seconds as these do in one week.
+Inflows aged_to(Inflows inflows, double length);
 Inflow hottest_key_of(Inflow inflow, double key_share);
 
 // What that read goes through after a week: the entries of a value that is extended, or the rows of a search.

@@ -41,7 +41,7 @@ double lasting_growth(const std::vector<double>& figures) {
                                                                                        : 0;
 }
 
-// In dollars a month, after a week.
+// In dollars, for the first month.
 double price_of_growing_traffic(const Assumptions& prices, const std::vector<LoadResult>& windows) {
   std::vector<double> dollars;
   for (const LoadResult& window : windows)
@@ -50,7 +50,7 @@ double price_of_growing_traffic(const Assumptions& prices, const std::vector<Loa
                        window.usage.user_bytes * prices.user_traffic_price) /
                       1e9 * kMonth / seconds(window.usage.length));
   if (dollars.back() < 1.25 * dollars[0]) return 0;
-  return lasting_growth(dollars) * kWeek / seconds(windows[0].usage.length);
+  return lasting_growth(dollars) * kBilledAge / seconds(windows[0].usage.length);
 }
 
 // A log that drops old messages is billed by its retention instead.

@@ -444,6 +444,7 @@ const KnownDesign kKnownDesigns[] = {
     {"busy-subscriber-has-a-limit-each-minute", "", "a few of the requests find a `limit`"},
     {"job-takes-one-shard", "", "a node of `index` that `cron` holds"},
     {"lock-is-held-for-many-steps", "", "a lock that `cron` holds"},
+    {"answers-grow-all-month", "budget", "for traffic"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
