@@ -291,9 +291,17 @@ double aged_answer_bytes(const DataUses& uses, const LoadResult& usual, double a
   return bytes;
 }
 
-// How many times as wide a fan-out may become without a further trial. Lag and traffic grow with it.
+constexpr double kMostRoom = 1.5;
+
+// How many times as wide a fan-out may become without a further trial. Work, time, lag and traffic grow with it.
 double room_to_grow(const Design& design, const LoadResult& usual) {
-  double room = 1.5;
+  const Requirements& required = design.requirements;
+  const double busy = usual.point.utilization * required.peak / required.load;
+  double room = std::clamp(kQueuesUp / std::max(busy, 1e-3), 1.0, kMostRoom);
+  const double limit_ms =
+      core::to_ms(required.latency ? required.latency->limit : longest_deadline(design.system));
+  if (usual.tail.ms > 0 && usual.tail.ms <= limit_ms)
+    room = std::min(room, limit_ms / usual.tail.ms);
   for (const world::Rule& rule : design.requirements.rules)
     if (const auto lag = usual.lags.find(rule.subscriber);
         lag != usual.lags.end() && lag->second <= rule.lag)
@@ -316,6 +324,29 @@ std::string gap_in_named_lists(const DataUses& uses, const DataUse& list, double
   return "";
 }
 
+std::string gap_in_fan_out(const Design& design, const LoadResult& usual, const DataUses& uses,
+                           const Inflows& inflows, const DataUse& step) {
+  constexpr double kFewItems = 2;
+  const DataUse& list = uses[*step.source];
+  // Of a timer's nodes, the first may do all the work.
+  const double width = usual.actions.of(step.step).frequency() *
+                       static_cast<double>(is_users(*step.origin) ? 1 : step.origin->count);
+  const double room = room_to_grow(design, usual), widest = room * width + kFewItems;
+  // Whatever the list began with is part of its width, and what it gains from now on comes on top.
+  const double gain =
+      aged_read(list, inflows, 0).items -
+      aged_read(list, inflows, 0, seconds(usual.outcome.until - core::kStart)).items;
+  const bool is_idle = room == kMostRoom;
+  if (aged_read(list, inflows, usual.key_skew.hottest_share).items <= widest &&
+      width + gain <= (is_idle ? widest : room * width))
+    return gap_in_named_lists(uses, list, widest);
+  return "But a step fans out over " +
+         (list.key.empty() ? "a search of " + wording::group(list.action.group)
+                           : wording::group(list.key)) +
+         ", which grows longer in a week than it was in these runs. Clear it more often, or "
+         "give it initial data instead.";
+}
+
 std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadResult& usual) {
   constexpr double kNoticeable = 20e6;  // Bytes that are read in a second.
   constexpr double kBytesPerMs = 50e3;  // Through a slow disk and a few hops.
@@ -325,22 +356,8 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
   const double spare_ms = latency ? core::to_ms(latency->limit) - usual.tail.ms : 0;
   const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
   for (const DataUse& use : uses) {
-    // Of a timer's nodes, the first may do all the work.
-    const double width = usual.actions.of(use.step).frequency() *
-                         static_cast<double>(is_users(*use.origin) ? 1 : use.origin->count);
     if (use.action.each && use.source)
-      if (const DataUse& list = uses[*use.source];
-          aged_read(list, inflows, usual.key_skew.hottest_share).entries >
-          room_to_grow(design, usual) * width + 2)
-        return "But a step fans out over " +
-               (list.key.empty() ? "a search of " + wording::group(list.action.group)
-                                 : wording::group(list.key)) +
-               ", which grows longer in a week than it was in these runs. Clear it more often, or "
-               "give it initial data instead.";
-    if (use.action.each && use.source)
-      if (std::string gap =
-              gap_in_named_lists(uses, uses[*use.source], room_to_grow(design, usual) * width + 2);
-          !gap.empty())
+      if (std::string gap = gap_in_fan_out(design, usual, uses, inflows, use); !gap.empty())
         return gap;
     const double bytes = use.searches()
                              ? aged_read(use, inflows, 0).bytes

@@ -463,19 +463,22 @@ Inflow hottest_key_of(Inflow inflow, double key_share) {
   return inflow;
 }
 
-AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share) {
+AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share, double age) {
   AgedRead found;
   for (const Inflow& inflow : inflows) {
     if (!inflow.write.meets(read) || (!read.searches() && inflow.entries <= 1)) continue;
-    const double all = inflow.entries_after(kWeek);
-    double entries = hottest_key_of(inflow, key_share).entries_after(kWeek);
+    const double all = inflow.entries_after(age);
+    double entries = hottest_key_of(inflow, key_share).entries_after(age);
     if (read.function == core::Function::find)
       entries = all / variants_of(inflow.write.value, *inflow.write.origin);
     if (read.function == core::Function::scan)
       entries = std::min(all * skew_of(read, key_share), inflow.keys) /
                 variants_of(read.key, *read.origin);
     if (read.searches()) entries = std::min(entries, static_cast<double>(clients::kMaxScanRows));
+    const bool adds_words = !read.searches() && inflow.write.function == Function::append;
+    const std::size_t words = adds_words ? core::split_words(inflow.write.value).size() : 1;
     found.entries += entries;
+    found.items += entries * static_cast<double>(std::max<std::size_t>(words, 1));
     found.bytes += entries * inflow.bytes;
   }
   return found;

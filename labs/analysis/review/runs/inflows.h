@@ -63,8 +63,10 @@ Inflow hottest_key_of(Inflow inflow, double key_share);
 // What that read goes through after a week: the entries of a value that is extended, or the rows of a search.
 struct AgedRead {
   double entries = 0, bytes = 0;
+  double items = 0;  // For a fan-out. One append may add several.
 };
-AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share);
+AgedRead aged_read(const DataUse& read, const Inflows& inflows, double key_share,
+                   double age = kWeek);
 // How much more a step carries after a week, because its value has grown or is a copy of one that has.
 // That is the result of a read, and the argument of a write, a message or a call.
 double grown_bytes(const DataUses& uses, const Inflows& inflows, const DataUse& use,

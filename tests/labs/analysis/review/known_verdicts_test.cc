@@ -445,6 +445,8 @@ const KnownDesign kKnownDesigns[] = {
     {"job-takes-one-shard", "", "a node of `index` that `cron` holds"},
     {"lock-is-held-for-many-steps", "", "a lock that `cron` holds"},
     {"answers-grow-all-month", "budget", "for traffic"},
+    {"job-appends-five-items-at-once", "", "grows longer in a week"},
+    {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
