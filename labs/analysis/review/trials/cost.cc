@@ -27,7 +27,41 @@ double stored_bytes(const Design& design) {
   return std::max(held, design.requirements.data_bytes);
 }
 
+double bytes_in_month(const Usage& usage) {
+  return (usage.zone_bytes + usage.region_bytes + usage.user_bytes) * kMonth /
+         seconds(usage.length);
+}
+
+// A cache may renew its values long before they expire. A run with a short TTL shows how often.
+void bill_renewals(Runner& runner, const Design& design, const Period& ttl, core::Duration brief,
+                   Usage& steady) {
+  constexpr int kLifetimes = 2;
+  world::System system = system_under_load(design, design.requirements.load);
+  world::Group& cache = *std::ranges::find(system.groups, ttl.group, &world::Group::name);
+  change_settings(cache, {{ttl.setting, setting_with_length(system, ttl, brief)}});
+  Experiment experiment(runner, system, design.assumptions.seed);
+  warm_up(experiment, design);
+  experiment.run_for(brief);
+  if (const LoadResult run = measure_window(experiment, design, kLifetimes * brief);
+      run.point.holds)
+    add_periodic_traffic(run.usage, kLifetimes * ttl.length, steady);
+}
+
 }  // namespace
+
+void bill_expiry(Runner& runner, const Design& design, const Experiment& soaked,
+                 core::Duration length, Usage& steady) {
+  for (const Period& ttl : cache_lifetimes(system_under_load(design, design.requirements.load))) {
+    if (ttl.length <= length) continue;
+    Usage renewed = steady;
+    // They are fetched again as they were at the start.
+    add_periodic_traffic(soaked.usage(), ttl.length, steady);
+    if (!design.requirements.budget || bytes_in_month(steady) - bytes_in_month(renewed) < kGigabyte)
+      continue;
+    bill_renewals(runner, design, ttl, length / 4, renewed);
+    keep_higher_traffic(renewed, steady);
+  }
+}
 
 double price_of_nodes(const world::System& system, const world::Group& group,
                       const Assumptions& assumptions) {

@@ -11,6 +11,7 @@
 #include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/census.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/rare_harm.h"
 #include "labs/analysis/review/trials/rare_requests.h"
@@ -289,7 +290,8 @@ void add_wear(Experiment& experiment, const Design& design, Soak& soak) {
   add_stretch(soak.load, *std::move(worn), design);
 }
 
-Soak soak_for(Experiment experiment, const Design& design, core::Duration length, bool is_peak) {
+Soak soak_for(Runner& runner, Experiment experiment, const Design& design, core::Duration length,
+              bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
   // Keys that are used again and again have mostly been written in the first window.
@@ -310,10 +312,7 @@ Soak soak_for(Experiment experiment, const Design& design, core::Duration length
   if (!is_peak && soak.load.point.holds && period <= design.assumptions.longest_run) {
     const DataUses uses = trace_data(system, soak.load.actions);
     const bool is_billed = design.requirements.budget.has_value();
-    // When cached values expire, they are fetched again as they were at the start.
-    for (const Period& ttl : cache_lifetimes(system))
-      if (ttl.length > length)
-        add_periodic_traffic(experiment.usage(), ttl.length, soak.load.usage);
+    bill_expiry(runner, design, experiment, length, soak.load.usage);
     if (is_billed)
       soak.unbilled = correct_rare_traffic(experiment, design, soak.load.outcome, soak.load.usage);
     if (could_fill_a_node(system, inflows_of(uses)) || (is_billed && !timers_of(system).empty()))
@@ -479,7 +478,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     Experiment experiment = warm;
     experiment.set_pace({.factor = factor});
     Soak soak =
-        soak_for(experiment, design,
+        soak_for(runner, experiment, design,
                  soak_length(design, experiment, factor * start.events_per_second), factor > 1);
     if (factor > 1) add_short_peak(warm, design, factor, soak.load);
     if (!soak.load.point.holds) return soak;

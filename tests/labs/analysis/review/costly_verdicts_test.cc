@@ -441,6 +441,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"feed-crosses-a-narrow-link", "rules", "behind"},
     {"poller-works-through-many-rows", "", "its work waits up to"},
     {"job-holds-one-row", "", "a row that `cron` holds"},
+    {"cache-refreshes-ahead", "budget", "for traffic"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
