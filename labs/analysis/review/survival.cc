@@ -167,6 +167,25 @@ std::string doubt_about_locks(const Design& design) {
   return "";
 }
 
+// A timer skips its turn while it waits for a node that has died, and a trial seldom strikes just then.
+std::string doubt_about_timers(const Design& design) {
+  for (const DataUse& use : trace_data(design.system)) {
+    if (use.period == core::Duration{} || use.path.size() != 1 || use.store == nullptr) continue;
+    const std::string prefix = world::connection_prefix(use.store->name);
+    core::Duration wait{};
+    core::parse(setting_of(*use.origin, prefix + "timeout"), wait);
+    // A client library tries another node by itself.
+    if (core::Duration attempt{};
+        core::parse(setting_of(*use.origin, prefix + "attempt_timeout"), attempt))
+      wait = std::min(wait, attempt);
+    if (wait > std::max(use.period, time_to_resume(design)))
+      return "if a node of " + wording::group(use.store->name) + " dies while a timer of " +
+             wording::group(use.origin->name) + " calls it, that timer stops for " +
+             wording::time(wait) + ". Give that call a timeout within its period.";
+  }
+  return "";
+}
+
 // Few requests meet a fault, and those of a trial are seldom the ones that would have been slow anyway.
 std::string doubt_about_deadline(Examination& examination, const Trial& trial) {
   const Design& design = examination.design();
@@ -217,6 +236,7 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
     return examination.baseline().calm.failures.clause() +
            " even without a fault, which hides a few more errors. Fix that first.";
   if (std::string doubt = doubt_about_locks(design); !doubt.empty()) return doubt;
+  if (std::string doubt = doubt_about_timers(design); !doubt.empty()) return doubt;
   if (const auto timeout = untried_timeout(design.system); timeout && types.size() > 1)
     return timeout->clause + ". " + timeout->advice;
   if (const auto job = job_of_one_node(design.system); job && types.size() > 1)

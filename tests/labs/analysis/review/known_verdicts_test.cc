@@ -447,6 +447,7 @@ const KnownDesign kKnownDesigns[] = {
     {"answers-grow-all-month", "budget", "for traffic"},
     {"job-appends-five-items-at-once", "", "grows longer in a week"},
     {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
+    {"timer-waits-for-a-dead-worker", "", "that timer stops for"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
