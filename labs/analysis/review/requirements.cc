@@ -332,7 +332,9 @@ void parse_users(Phrase& phrase, Requirements& into) {
 double parse_size(Phrase& phrase) {
   skip_hedges(phrase);
   double bytes = phrase.range().high;
-  if (phrase.take("keys|rows|records|items|objects|documents|links|files|users|entries")) {
+  const bool is_counted =
+      phrase.take("keys|rows|records|items|objects|documents|links|files|users|entries");
+  if (is_counted) {
     phrase.take("of|at|x|\u00d7");
     skip_hedges(phrase);
     bytes *= phrase.range().high;
@@ -354,7 +356,9 @@ double parse_size(Phrase& phrase) {
     if (!phrase.has_duration_next()) phrase.expected("for how long it is kept");
     bytes *= phrase.seconds();
   }
-  phrase.take("each|retention|of data|now|today");
+  if (phrase.take("each") && !is_counted)
+    phrase.refuse("the stores share this size, so give their total");
+  phrase.take("retention|of data|now|today");
   skip_hedges(phrase);
   return bytes;
 }

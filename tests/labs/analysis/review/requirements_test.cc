@@ -264,6 +264,7 @@ TEST(Requirements, AWrongOneGetsASentenceThatSaysWhatToWrite) {
                                                        {"budget", "6000 euros a month"},
                                                        {"users", "Mars"},
                                                        {"data", "500"},
+                                                       {"data", "700 GB each"},
                                                        {"latancy", "x"}};
   for (const auto& [key, text] : wrong) try {
       parse_requirements({{key, text}, {"load", "1/s, 0 % writes"}});
