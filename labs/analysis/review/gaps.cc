@@ -370,6 +370,8 @@ Doubt gap_in_soaks(Examination& examination, Topic topic) {
     if (topic == Topic::budget) return {gap_in_later_costs(examination, soak), run};
     if (!soak.doubt.empty())
       return {soak.doubt.sentence, soak.doubt.run.empty() ? run : soak.doubt.run};
+    if (topic == Topic::latency && !soak.doubt_about_latency.empty())
+      return soak.doubt_about_latency;
     if (Doubt doubt = gap_in_timeouts(examination, topic, soak); !doubt.empty()) return doubt;
     if (soak.worn)
       if (Doubt doubt = gap_in_wear(examination, topic, *soak.worn); !doubt.empty()) return doubt;

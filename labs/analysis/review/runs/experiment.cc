@@ -134,8 +134,11 @@ void Experiment::start_rare_jobs() {
 // Each start has a `{tick}` of its own, from a year that no run reaches. A job that runs once for each tick
 // would otherwise skip all starts but the first.
 void Experiment::start_job(const Period& timer) {
-  const std::int64_t tick =
-      std::chrono::years(1) / timer.length + ++job_starts_[{timer.group, timer.setting}];
+  start_job(timer,
+            std::chrono::years(1) / timer.length + ++job_starts_[{timer.group, timer.setting}]);
+}
+
+void Experiment::start_job(const Period& timer, std::int64_t tick) {
   for (const core::NodeId node : nodes_of(system(), timer.group))
     give("send " + selector_of(world_, {node}) + " run " +
          timer.setting.substr(handlers::kSettingPrefix.size()) + " " + std::to_string(tick));

@@ -66,6 +66,7 @@ class Experiment final : public check::TrialRun {
   // If any timer is started early, this starts all of them, as midnight would.
   void start_rare_jobs();
   void start_job(const Period& timer);
+  void start_job(const Period& timer, std::int64_t tick);
   void set_pace(const Pace& pace);
   void set(const std::string& group, const std::string& setting, const std::string& value);
   bool give(const std::string& command) override;

@@ -17,6 +17,7 @@
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
 #include "labs/analysis/review/trials/wear.h"
+#include "labs/analysis/review/trials/week_of_jobs.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -290,8 +291,8 @@ void add_wear(Experiment& experiment, const Design& design, Soak& soak) {
   add_stretch(soak.load, *std::move(worn), design);
 }
 
-Soak soak_for(Runner& runner, Experiment experiment, const Design& design, core::Duration length,
-              bool is_peak) {
+Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const LoadResult& trial,
+              core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
   const core::Duration window = length / kSoakWindows;
   // Keys that are used again and again have mostly been written in the first window.
@@ -325,7 +326,7 @@ Soak soak_for(Runner& runner, Experiment experiment, const Design& design, core:
   experiment.remove_listener(census);
   const core::Time soaked = experiment.now();
   add_wear(experiment, design, soak);
-  if (has_rules) run_week_of_jobs(experiment, design);
+  add_week_of_jobs(experiment, design, trial, soak);
   if (has_rules && experiment.now() > soaked)
     soak.broken_rules.merge(find_broken_rules(experiment));
   return soak;
@@ -478,7 +479,7 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
     Experiment experiment = warm;
     experiment.set_pace({.factor = factor});
     Soak soak =
-        soak_for(runner, experiment, design,
+        soak_for(runner, experiment, design, load,
                  soak_length(design, experiment, factor * start.events_per_second), factor > 1);
     if (factor > 1) add_short_peak(warm, design, factor, soak.load);
     if (!soak.load.point.holds) return soak;

@@ -19,7 +19,8 @@ struct Soak {
   std::string unbilled{};           // As in LoadResult.
   check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
   std::optional<LoadPoint> worn{};  // After many more writes, if it is then far busier.
-  Doubt doubt{};                    // What has not settled, and what to do.
+  Doubt doubt_about_latency{};
+  Doubt doubt{};  // What has not settled, and what to do.
 };
 
 // One for each of these results, which must hold. The first is for the usual load. A peak begins as a

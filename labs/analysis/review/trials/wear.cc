@@ -127,12 +127,17 @@ std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& des
                         repeat_slow_jobs(experiment, design, soak.usage.length, events)};
   std::erase(occasions, "");
   if (occasions.empty()) return std::nullopt;
+  LoadResult worn = measure_again(experiment, design, soak);
+  worn.occasion += ", after " + strings::join_list(occasions);
+  return worn;
+}
+
+LoadResult measure_again(Experiment& experiment, const Design& design, const LoadResult& soak) {
   warm_up(experiment, design);
   LoadResult worn = measure_until_stable(
       experiment, design, {.requests = requests_for(design, 20), .events = kBriefEffort.events});
   // Its caches get as long to fill again as those of the soak have had.
   if (!is_good(worn.point, design)) worn = measure_window(experiment, design, soak.usage.length);
-  worn.occasion += ", after " + strings::join_list(occasions);
   worn.point.holds = !fails_for_certain(worn);
   worn.lags = {};
   return worn;
@@ -254,27 +259,6 @@ std::string DiskPauses::gap(const world::System& system, std::size_t windows) co
            ". Delete old keys, or use a store that writes its snapshots in the background.";
   }
   return "";
-}
-
-void run_week_of_jobs(Experiment& experiment, const Design& design) {
-  const core::Duration pause = 1s + 3 * longest_work(experiment.system());
-  const auto writes_seldom = [&](const DataUse& use) {
-    return use.writes() && use.period > 10 * pause;
-  };
-  if (std::ranges::none_of(trace_data(design.system), writes_seldom)) return;
-  std::multimap<core::Duration, Period> due;
-  for (const Period& timer : timers_of(experiment.system()))
-    if (timer.length > 10 * pause) due.emplace(timer.length, timer);
-  const auto last_event = experiment.world().event_count() +
-                          static_cast<std::uint64_t>(design.assumptions.soak_events * 1e6 / 3);
-  experiment.set_pace({.floor = 1, .ceiling = 10});
-  while (seconds(due.begin()->first) <= kWeek && experiment.world().event_count() < last_event) {
-    auto next = due.extract(due.begin());
-    experiment.start_job(next.mapped());
-    experiment.run_for(pause);
-    next.key() += next.mapped().length;
-    due.insert(std::move(next));
-  }
 }
 
 }  // namespace review

@@ -15,6 +15,9 @@ core::Duration time_for_new_data(const Design& design, double events);
 std::optional<LoadResult> measure_worn(Experiment& experiment, const Design& design,
                                        const LoadResult& soak);
 
+// The steady state under the usual load, once something has changed the data since that soak.
+LoadResult measure_again(Experiment& experiment, const Design& design, const LoadResult& soak);
+
 // Empty unless requests take ever more work or time in these successive windows of a soak.
 std::string gap_in_work(const std::vector<LoadResult>& windows);
 
@@ -36,10 +39,6 @@ class DiskPauses final : public record::Listener {
   std::optional<record::NameId> disk_;
   std::map<core::NodeId, std::vector<double>> longest_ms_;  // In each window.
 };
-
-// Starts each slow timer that writes as often as it runs in a week, as far as that is affordable. The load is
-// light, so this suits only rules about stored values.
-void run_week_of_jobs(Experiment& experiment, const Design& design);
 
 // Without an index, each find reads every row. Empty unless such a table has far more of them after a week than
 // after a run of that length.

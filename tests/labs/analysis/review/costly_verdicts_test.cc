@@ -442,6 +442,13 @@ const KnownDesign kCostlyDesigns[] = {
     {"poller-works-through-many-rows", "", "its work waits up to"},
     {"job-holds-one-row", "", "a row that `cron` holds"},
     {"cache-refreshes-ahead", "budget", "for traffic"},
+    {"reset-never-releases-its-claim", "", "no longer gets to its last step"},
+    {"sweep-runs-out-of-credits", "", "no longer gets to its last step"},
+    {"job-charges-an-amount-that-it-reads", "", "as often as in a week"},
+    {"job-closes-one-key-after-another", "", "as often as in a week"},
+    {"amount-changes-its-sign", "", "as often as in a week"},
+    {"job-doubles-a-value", "", "as often as in a week"},
+    {"job-deletes-one-key-after-another", "", "as often as in a week"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

@@ -77,7 +77,7 @@ inline Design design_in(const std::string& name) {
   Design design = read_design("known", program::text_of(files[0]));
   // The other flaws must be found even where they would show only after the soak.
   if (const auto folder = files[0].parent_path().filename();
-      folder != "soak" && folder != "sound" && folder != "chance")
+      folder != "soak" && folder != "sound" && folder != "chance" && folder != "jobs")
     design.assumptions.soak_events = 0;
   return design;
 }
