@@ -205,6 +205,7 @@ class DataTracer {
     const CallGraph::Visit& visit = graph_.visits[request];
     const world::Group& origin = system_.groups[visit.group];
     Flow flow{{.origin = &origin,
+               .first_tenant = nodes_of(system_, origin.name).front(),
                .request = request,
                .rate = is_active(origin) ? visit.offered_rate : 0,
                .function = Function::call,

@@ -31,6 +31,7 @@ struct DataUse {
   enum class Timing : std::uint8_t { awaited, message, timer };
 
   const world::Group* origin = nullptr;  // The users, or the service that has the timer.
+  core::NodeId first_tenant{};           // The first node of that group.
   std::size_t request = 0;               // The same for all uses that one kind of request causes.
   Timing timing{};
   core::Duration period{};  // Of that timer.

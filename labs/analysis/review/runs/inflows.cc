@@ -165,6 +165,15 @@ bool spares_some_keys(const DataUse& clearing, const DataUse& write) {
                              });
 }
 
+// A key that is spelled out may look like the only one of a pattern, and yet be another.
+bool names_other_key(const DataUse& clearing, const DataUse& write) {
+  if (mentions(clearing.key, "{") || !is_users(*write.origin)) return false;
+  const std::string first = strings::replace_all(
+      strings::replace_all(write.key, "{tenant}", std::to_string(write.first_tenant)), "{key}",
+      "k0");
+  return !mentions(first, "{") && first != clearing.key;
+}
+
 // Users with favorite keys of their own seldom get to those that other users write.
 bool prefers_other_keys(const DataUse& clearing, const DataUse& write) {
   if (clearing.origin == write.origin || !is_users(*clearing.origin) || !is_users(*write.origin) ||
@@ -248,7 +257,8 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
                                other.step.handler == write.step.handler && other.step < write.step;
   if (!clears || comes_too_early || (sweep != nullptr && sweep->leaves_out(write)) ||
       misses_by_its_items(uses, other, write) || spares_some_keys(other, write) ||
-      prefers_other_keys(other, write) || reaches_fewer_shards(other, write))
+      names_other_key(other, write) || prefers_other_keys(other, write) ||
+      reaches_fewer_shards(other, write))
     return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
@@ -273,6 +283,9 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
   else if (sweep != nullptr || variants_of(other.key, *other.origin) >= inflow.keys)
     inflow.lifetime = std::min(inflow.lifetime, std::max(period, inflow.keys / rate));
   if (inflow.lifetime == before) return;
+  if (double used = 0;
+      other.function == Function::put && core::parse(other.value, used) && used > 0)
+    inflow.quota = std::max(0.0, inflow.quota - used / write.amount());
   inflow.is_cleared_by_key = period == 0 && other.origin == write.origin && other.key == write.key;
   if (period > 0) inflow.clearing = Inflow::Clearing::periodic;
   else if (other.request == write.request && other.step != write.step)

@@ -448,6 +448,8 @@ const KnownDesign kKnownDesigns[] = {
     {"job-appends-five-items-at-once", "", "grows longer in a week"},
     {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
     {"timer-waits-for-a-dead-worker", "", "that timer stops for"},
+    {"counter-is-not-reset-to-zero", "load", "is used up after"},
+    {"reset-names-another-tenant", "load", "is used up after"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
