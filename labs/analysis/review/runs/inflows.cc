@@ -199,13 +199,36 @@ double rows_ahead_of(const Inflow& inflow, const Inflows& all, const DataUse& sw
   return rows;
 }
 
+// The read that its `{item}` comes from. Null if there is none.
+const DataUse* list_behind(const DataUses& uses, const DataUse& use) {
+  const DataUse* list = nullptr;
+  for (const DataUse& step : uses)
+    if (step.action.each && step.tested && use.shared_hops(step) == step.path.size())
+      list = &uses[*step.tested];
+  return list;
+}
+
+// Of the largest word that its `{item}` can be.
+double item_bytes(const DataUses& uses, const DataUse& write) {
+  const DataUse* const list = mentions(write.value, "{item}") ? list_behind(uses, write) : nullptr;
+  if (list == nullptr || list->searches()) return 0;
+  double most = 0;
+  for (const std::string& word :
+       core::split_words(list->store != nullptr ? list->store->preload_value : ""))
+    most = std::max(most, static_cast<double>(core::full_size(word)));
+  for (DataUse entry : uses)
+    if (entry.writes() && entry.meets(*list))
+      for (const std::string& word : core::split_words(std::string(entry.value))) {
+        entry.value = word;
+        most = std::max(most, own_bytes(entry));
+      }
+  return most;
+}
+
 // The items of a search are keys, and those of a get are the words of its value. A key that is made of them may
 // never be that of this write.
 bool misses_by_its_items(const DataUses& uses, const DataUse& clearing, const DataUse& write) {
-  const DataUse* list = nullptr;
-  for (const DataUse& step : uses)
-    if (step.action.each && step.tested && clearing.shared_hops(step) == step.path.size())
-      list = &uses[*step.tested];
+  const DataUse* const list = list_behind(uses, clearing);
   if (list == nullptr || !mentions(clearing.key, "{item}")) return false;
   bool has_items = false;
   for (const DataUse& entry : uses) {
@@ -448,7 +471,8 @@ double value_bytes(const DataUses& uses, const DataUse& write) {
     else if (earlier->store != nullptr)
       found = std::max(found, static_cast<double>(core::full_size(earlier->store->preload_value)));
   }
-  return own_bytes(write) + occurrences(write.value, "{result}") * found;
+  return own_bytes(write) + occurrences(write.value, "{result}") * found +
+         occurrences(write.value, "{item}") * item_bytes(uses, write);
 }
 
 Inflows aged_to(Inflows inflows, double length) {

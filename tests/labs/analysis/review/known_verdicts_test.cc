@@ -450,6 +450,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-waits-for-a-dead-worker", "", "that timer stops for"},
     {"counter-is-not-reset-to-zero", "load", "is used up after"},
     {"reset-names-another-tenant", "load", "is used up after"},
+    {"item-is-a-large-value", "load", "each disk of `arch`"},
 
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
