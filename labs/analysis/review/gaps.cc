@@ -560,8 +560,9 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
                             topic != Topic::budget)
       return {"But " + wording::group(own.full_name()) +
               " is a known bug. Switch it off, or search for it with `fuzz`."};
-  Doubt gap;
-  if (topic == Topic::consistency || topic == Topic::rules) gap = gap_in_search(examination, topic);
+  Doubt gap{topic == Topic::budget ? "" : gap_in_number_ranges(design, examination.usual())};
+  if (gap.empty() && (topic == Topic::consistency || topic == Topic::rules))
+    gap = gap_in_search(examination, topic);
   const bool limits_lag = std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                                              &world::Rule::type) > 0;
   const bool needs_every_message =

@@ -210,6 +210,23 @@ std::string gap_in_missed_resets(const Design& design, const LoadResult& usual) 
   return "";
 }
 
+std::string gap_in_number_ranges(const Design& design, const LoadResult& usual) {
+  constexpr double kLargest = 0x1p63;
+  const world::System system = system_under_load(design, mean_load(design.requirements));
+  const DataUses uses = trace_data(system, usual.actions);
+  for (const DataUse& add : uses) {
+    if (add.function != core::Function::add || add.action.limit || add.has_new_keys()) continue;
+    double drift = 0;  // Each second, as if all were for one key.
+    for (const DataUse& other : uses)
+      if (other.function == core::Function::add && other.meets(add))
+        drift += other.rate * other.amount();
+    if (std::abs(drift) * kMonth > kLargest)
+      return "But " + describe_action(add.step, add.action) + " may overflow its 64 bits after " +
+             wording::time(from_seconds(kLargest / std::abs(drift))) + ". Count in larger units.";
+  }
+  return "";
+}
+
 std::string gap_in_amounts(const DataUses& uses) {
   for (const DataUse& use : uses) {
     if (use.action.limit && mentions(use.value, "{") && !use.has_new_keys())

@@ -16,5 +16,7 @@ std::string gap_in_quotas_of_messages(const Design& design, const LoadResult& us
 std::string gap_in_missed_resets(const Design& design, const LoadResult& usual);
 // What the computation would have to guess.
 std::string gap_in_amounts(const DataUses& uses);
+// A counter without a `limit` has one too. Empty unless it may reach that within a month.
+std::string gap_in_number_ranges(const Design& design, const LoadResult& usual);
 
 }  // namespace review

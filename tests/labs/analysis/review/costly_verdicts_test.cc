@@ -449,6 +449,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"amount-changes-its-sign", "", "as often as in a week"},
     {"job-doubles-a-value", "", "as often as in a week"},
     {"job-deletes-one-key-after-another", "", "as often as in a week"},
+    {"counter-overflows", "", "may overflow its 64 bits"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
