@@ -433,7 +433,10 @@ std::string skip_fading_branches(const Design& design, const ActionCounts& measu
               action.compares_result() ||
               std::ranges::any_of(std::array{result, value, second, tick, id},
                                   [&](auto placeholder) { return tests(action, placeholder); });
-          if (action.is_work() || !can_change || frequency == 0) return;
+          // The one key or user that it leaves out may be one in a million.
+          const bool has_unseen_exception = frequency == 1 && !action.unless.empty() &&
+                                            (tests(action, key) || tests(action, user));
+          if (action.is_work() || !(can_change || has_unseen_exception) || frequency == 0) return;
           if (frequency < 1 && !(action.up_to && has_drifting_counter(design, measured))) return;
           steps.push_back(describe_action(where, action));
           action.above = action.up_to = std::nullopt;

@@ -450,6 +450,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-doubles-a-value", "", "as often as in a week"},
     {"job-deletes-one-key-after-another", "", "as often as in a week"},
     {"counter-overflows", "", "may overflow its 64 bits"},
+    {"one-key-in-a-million-skips-a-step", "", "may stop holding"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
