@@ -338,8 +338,8 @@ Doubt gap_in_wear(Examination& examination, Topic topic, const LoadPoint& worn) 
   if (includes_peak(topic) || (topic == Topic::survival && required.must_survive_at_peak()))
     factor *= required.peak / required.load;
   if (factor == 1 || factor * worn.utilization < 0.7) return {};
-  return {"But once rare writes have changed the data, " + wording::group(worn.busiest) + " is " +
-              wording::percent(worn.utilization) +
+  return {"But once rare writes or timers have changed the data, " + wording::group(worn.busiest) +
+              " is " + wording::percent(worn.utilization) +
               " busy without any peak or fault. Make those writes more frequent, so that every run "
               "meets them.",
           worn.load_run};
@@ -367,11 +367,10 @@ Doubt gap_in_soaks(Examination& examination, Topic topic) {
                     " varies so much that it may reach " + wording::time(lag->second) +
                     " in a longer run. Give it more headroom, or allow a longer lag.",
                 run};
+    if (soak.doubts.contains(topic)) return soak.doubts.at(topic);
     if (topic == Topic::budget) return {gap_in_later_costs(examination, soak), run};
     if (!soak.doubt.empty())
       return {soak.doubt.sentence, soak.doubt.run.empty() ? run : soak.doubt.run};
-    if (topic == Topic::latency && !soak.doubt_about_latency.empty())
-      return soak.doubt_about_latency;
     if (Doubt doubt = gap_in_timeouts(examination, topic, soak); !doubt.empty()) return doubt;
     if (soak.worn)
       if (Doubt doubt = gap_in_wear(examination, topic, *soak.worn); !doubt.empty()) return doubt;

@@ -71,6 +71,13 @@ double price_of_nodes(const world::System& system, const world::Group& group,
   return static_cast<double>(group.count) * size * assumptions.node_price;
 }
 
+double price_of_traffic(const Assumptions& prices, const Usage& usage) {
+  return (usage.zone_bytes * prices.zone_traffic_price +
+          usage.region_bytes * prices.region_traffic_price +
+          usage.user_bytes * prices.user_traffic_price) /
+         kGigabyte * kMonth / seconds(usage.length);
+}
+
 Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak) {
   Usage usage = usual.usage;
   const world::System system = system_under_load(design, design.requirements.load);

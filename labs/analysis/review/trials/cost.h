@@ -6,6 +6,7 @@ namespace review {
 
 double price_of_nodes(const world::System& system, const world::Group& group,
                       const Assumptions& assumptions);
+double price_of_traffic(const Assumptions& prices, const Usage& usage);  // For a month like that.
 // Where a soak has measured more traffic or more growth, that counts.
 Cost cost_of(const Design& design, const LoadResult& usual, const Soak* soak = nullptr);
 // Adds the traffic of cached values that last longer than that soak, and so have not expired in it.

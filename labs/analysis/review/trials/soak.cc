@@ -47,10 +47,7 @@ double lasting_growth(const std::vector<double>& figures) {
 double price_of_growing_traffic(const Assumptions& prices, const std::vector<LoadResult>& windows) {
   std::vector<double> dollars;
   for (const LoadResult& window : windows)
-    dollars.push_back((window.usage.zone_bytes * prices.zone_traffic_price +
-                       window.usage.region_bytes * prices.region_traffic_price +
-                       window.usage.user_bytes * prices.user_traffic_price) /
-                      1e9 * kMonth / seconds(window.usage.length));
+    dollars.push_back(price_of_traffic(prices, window.usage));
   if (dollars.back() < 1.25 * dollars[0]) return 0;
   return lasting_growth(dollars) * kBilledAge / seconds(windows[0].usage.length);
 }
@@ -283,11 +280,9 @@ void add_wear(Experiment& experiment, const Design& design, Soak& soak) {
   std::optional<LoadResult> worn = measure_worn(experiment, design, soak.load);
   if (!worn) return;
   if (design.requirements.budget) bill_worn_state(experiment, design, *worn, soak);
-  if (worn->point.utilization > 0.1 + 1.2 * soak.load.point.utilization) {
-    if (soak.doubt.empty())
-      soak.doubt = gap_in_stability(experiment, design, *worn, from_seconds(kWeek));
-    soak.worn = worn->point;
-  }
+  if (soak.doubt.empty() && worn->point.utilization > 0.1 + 1.2 * soak.load.point.utilization)
+    soak.doubt = gap_in_stability(experiment, design, *worn, from_seconds(kWeek));
+  soak.keep_if_busier(worn->point);
   add_stretch(soak.load, *std::move(worn), design);
 }
 
@@ -402,6 +397,13 @@ std::map<std::string, Weakness> rules_broken_at_start(Runner& runner, const Desi
 }
 
 }  // namespace
+
+// Even a few percent may be too much at thirty times the load.
+void Soak::keep_if_busier(const LoadPoint& later) {
+  if (later.utilization >
+      std::max(0.005 + 1.2 * load.point.utilization, worn ? worn->utilization : 0))
+    worn = later;
+}
 
 Doubt gap_in_stability(Experiment experiment, const Design& design, const LoadResult& run,
                        core::Duration horizon) {

@@ -18,9 +18,11 @@ struct Soak {
   double further_dollars = 0;       // A month, if its traffic goes on growing.
   std::string unbilled{};           // As in LoadResult.
   check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
-  std::optional<LoadPoint> worn{};  // After many more writes, if it is then far busier.
-  Doubt doubt_about_latency{};
-  Doubt doubt{};  // What has not settled, and what to do.
+  std::optional<LoadPoint> worn{};  // After many more writes, if it is then busier.
+  Doubt doubt{};                    // What has not settled, and what to do.
+  std::map<Topic, Doubt> doubts{};  // About one requirement only.
+
+  void keep_if_busier(const LoadPoint& later);  // As `worn`.
 };
 
 // One for each of these results, which must hold. The first is for the usual load. A peak begins as a

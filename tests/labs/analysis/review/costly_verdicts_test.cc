@@ -451,6 +451,12 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-deletes-one-key-after-another", "", "as often as in a week"},
     {"counter-overflows", "", "may overflow its 64 bits"},
     {"one-key-in-a-million-skips-a-step", "", "may stop holding"},
+    {"job-grows-what-the-peak-reads", "", "busy without any peak"},
+    {"job-grows-the-bill", "", "the traffic keeps growing"},
+    {"long-job-beside-a-harmful-one", "", "as often as in a week"},
+    {"job-breaks-a-rare-endpoint", "", "`export` requests fail"},
+    {"job-grows-what-the-survivor-reads", "", "busy without any peak"},
+    {"job-does-harm-in-its-third-week", "", "as often as in four weeks"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
