@@ -3,6 +3,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "labs/analysis/review/blind_spots/late_inputs.h"
 #include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/growth/measured_growth.h"
@@ -314,6 +315,7 @@ Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const
     if (could_fill_a_node(system, inflows_of(uses)) || (is_billed && !timers_of(system).empty()))
       await_cleanup(experiment, period, 2 * length);
     add_growth(design, census, length - window, soak);
+    if (soak.doubt.empty()) soak.doubt = {gap_in_inputs(design, soak.load)};
   }
   const bool has_rules = !experiment.system().rules.empty();
   if (has_rules) soak.broken_rules = find_broken_rules(experiment);

@@ -296,6 +296,14 @@ TEST(LoadTable, GivesTheMarginOfATailThatHasNotSettled) {
   }
 }
 
+TEST(LongRun, MustGetThroughTheUsersListOfKeys) {
+  std::string keys;
+  for (int i = 0; i < 10'000; ++i) keys += "a ";
+  EXPECT_TRUE(ends_as(
+      Status::not_measured, "the end of `users.keys.trace`",
+      small_design("keys.trace = '" + keys + "'", api("on.view = 'work 1ms'"), {{"load", "1/s"}})));
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};

@@ -457,6 +457,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-breaks-a-rare-endpoint", "", "`export` requests fail"},
     {"job-grows-what-the-survivor-reads", "", "busy without any peak"},
     {"job-does-harm-in-its-third-week", "", "as often as in four weeks"},
+    {"counter-walks-off-the-initial-data", "", "reads ever later keys"},
+    {"one-value-decides-on-poison", "", "much the same value"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
