@@ -4,6 +4,7 @@
 #include <functional>
 #include <numeric>
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/engine/world/groups/groups.h"
 #include "mechanisms/interfaces/endpoint/route.h"
@@ -251,6 +252,11 @@ core::Duration longest_cycle(const world::System& system) {
   for (const OwnSetting& own : own_settings(system))
     if (own.callee != nullptr || (!is_cache(*own.group) && !is_users(*own.group)))
       if (own.time() <= std::chrono::minutes(10)) longest = std::max(longest, own.time());
+  // What a restart has wiped out may be missing until a timer writes it again.
+  for (const DataUse& use : trace_data(system))
+    if (use.writes() && (use.is_volatile() || is_cache(*use.store)) &&
+        use.period <= std::chrono::minutes(10))
+      longest = std::max(longest, use.period);
   return longest;
 }
 

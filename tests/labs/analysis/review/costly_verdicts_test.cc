@@ -459,6 +459,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-does-harm-in-its-third-week", "", "as often as in four weeks"},
     {"counter-walks-off-the-initial-data", "", "reads ever later keys"},
     {"one-value-decides-on-poison", "", "much the same value"},
+    {"memory-waits-for-its-timer", "survive", "restarts, and requests fail for"},
+    {"job-of-random-length-takes-the-only-worker", "", "or longer ones"},
+    {"two-jobs-meet-by-chance", "", "more jobs at once"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
