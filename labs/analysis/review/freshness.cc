@@ -148,9 +148,18 @@ Delay delay_before(Examination& examination, const DataUses& uses, const DataUse
   return delay;
 }
 
+// A rule about lag allows no exception.
+core::Duration long_draw(const core::Distribution& time) {
+  constexpr int kDraws = 1000;
+  core::Rng rng(1);
+  core::Duration longest{};
+  for (int i = 0; i < kDraws; ++i) longest = std::max(longest, time.draw(rng));
+  return longest;
+}
+
 // Of its own work, and of the pauses in its transaction.
 core::Duration time_of_step(const handlers::Action& action) {
-  if (action.is_work()) return action.work_time().mean();
+  if (action.is_work()) return long_draw(action.work_time());
   core::Duration sum{};
   for (std::size_t i = 1; i < action.arguments.size(); ++i)
     if (core::Duration pause{}; action.arguments[i - 1] == core::name_of(transactions::Op::at) &&
@@ -183,11 +192,25 @@ core::Duration time_with_lock(Examination& examination, const DataUses& uses, co
   return std::max(time, measured_time_of_job(examination, held));
 }
 
+bool takes_one_at_a_time(const world::System& system, const world::Group& group) {
+  return number_of(group, group.kind->descriptor.workers.count) == 1 ||
+         system.machine_of(group).cores == 1;
+}
+
 // Whether that call takes a whole node of several, so that only a few other calls queue behind it.
 bool can_block_one_node(const world::System& system, const DataUse& call) {
-  if (call.function != core::Function::call || call.store->count == 1) return false;
-  return number_of(*call.store, call.store->kind->descriptor.workers.count) == 1 ||
-         system.machine_of(*call.store).cores == 1;
+  return call.function == core::Function::call && call.store->count > 1 &&
+         takes_one_at_a_time(system, *call.store);
+}
+
+// The runs have had a few draws of each job. Within a week, long ones may all reach that group together.
+core::Duration time_for_all_jobs(const world::System& system, const world::Group& group) {
+  core::Duration sum{};
+  for (const Period& timer : timers_of(system))
+    for (const auto& [name, handler] : handlers_behind(system, jobs_of(timer)))
+      if (name == group.name && takes_one_at_a_time(system, group))
+        sum += time_of_handler(group, handler);
+  return sum;
 }
 
 // A run may never have had a message for the one lock, row or node that a timer or a slow request holds.
@@ -210,6 +233,8 @@ Delay longest_wait_for_others(Examination& examination, const DataUses& uses,
              std::ranges::any_of(own.path, is_on_way);
     });
   };
+  if (const core::Duration jobs = time_for_all_jobs(system, subscriber); jobs > seen)
+    longest = {jobs - seen, {"more jobs at once, or longer ones, than these runs have had"}};
   for (const DataUse& held : locks)
     if (!held.has_private_key() && is_needed_in(locks, held, &DataUse::meets))
       consider(time_with_lock(examination, uses, held), "a lock", held);
