@@ -144,8 +144,8 @@ Table load_table(const Reviewed& reviewed) {
     };
     Cell tail = latency(point.tail_ms);
     if (point.holds && point.is_rough && std::isfinite(point.tail_ms) && point.tail_error > 0.15)
-      tail.text = wording::milliseconds(point.tail_ms) + " ± " +
-                  strings::format_percent(point.tail_error, 0);
+      tail.text = wording::milliseconds(point.tail_ms / (1 + point.tail_error)) + " to " +
+                  wording::milliseconds(point.tail_ms * (1 + point.tail_error));
     table.rows.push_back(
         {{wording::rate(point.rate)},
          figure(is_unsettled ? "not all" : wording::rate(point.served), point.load_run),
