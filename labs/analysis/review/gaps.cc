@@ -14,6 +14,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/cost.h"
+#include "labs/analysis/review/trials/knee.h"
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/rare_harm.h"
@@ -575,6 +576,8 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty()) gap = {gap_in_first_runs(examination, topic)};
   if (gap.empty()) gap = gap_in_variants(examination.worst_cases(), topic);
   if (gap.empty()) gap = gap_in_soaks(examination, topic);
+  if (gap.empty() && topic == Topic::latency)
+    gap = gap_in_hidden_knee(examination.runner(), design, examination.peak());
   if (gap.empty()) gap = gap_in_seeds(examination, topic);
   if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);
   if (gap.empty() && topic == Topic::rules && examination.usual().settled)

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/trials/soak.h"
+#include "labs/analysis/review/wording.h"
 
 namespace review {
 namespace {
@@ -86,6 +87,22 @@ bool confirm(Runner& runner, const Design& design, LoadTest& test) {
 }
 
 }  // namespace
+
+Doubt gap_in_hidden_knee(Runner& runner, const Design& design, const LoadResult& load) {
+  constexpr double kMore = 1.25;
+  const double utilization = fullest_queue(load);
+  if (utilization < 0.5 || utilization > kQueuesUp || load.tail.ms < 2 * load.tail.median_ms ||
+      2 * load.tail.ms < core::to_ms(design.requirements.latency->limit) ||
+      kMore * load.point.rate > design.assumptions.simulated_rate)
+    return {};
+  const LoadResult more = measure_briefly(runner, design, kMore * load.point.rate);
+  if (more.point.holds || more.point.utilization < kNearlyFull) return {};
+  return {
+      "But " + wording::group(more.point.busiest) +
+          " is nearer to its limit than it looks, since " + wording::rate(more.point.rate) +
+          " is already too much. A longer run may have a far slower tail. Give it more headroom.",
+      more.point.load_run};
+}
 
 void find_knee(Runner& runner, const Design& design, LoadTest& test) {
   constexpr int kMostSoaks = 4;

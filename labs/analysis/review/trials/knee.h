@@ -8,4 +8,8 @@ namespace review {
 // verdict quotes the knee, and so that gets a soak.
 void find_knee(Runner& runner, const Design& design, LoadTest& test);
 
+// How long a trial lasts follows from its utilization. But where each request takes longer when there are more of them,
+// as with a batch of writes, the knee is nearer than that says, and slow spells are rare and long.
+Doubt gap_in_hidden_knee(Runner& runner, const Design& design, const LoadResult& load);
+
 }  // namespace review

@@ -462,6 +462,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"memory-waits-for-its-timer", "survive", "restarts, and requests fail for"},
     {"job-of-random-length-takes-the-only-worker", "", "or longer ones"},
     {"two-jobs-meet-by-chance", "", "more jobs at once"},
+    {"batches-hide-the-knee", "", "nearer to its limit than it looks"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
