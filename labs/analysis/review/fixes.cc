@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/remedies.h"
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -183,6 +184,17 @@ std::string describe_new_settings(const world::System& before, const world::Syst
   return sentences;
 }
 
+// No requirement may be about that, and yet the users would notice.
+std::string describe_split_memory(const world::System& before, const world::System& after) {
+  for (const DataUse& use : trace_data(after))
+    if (const world::Group* const old = before.find(use.service->name);
+        use.store == nullptr && use.writes() && old != nullptr && old->shard_size() == 1 &&
+        use.service->shard_size() > 1)
+      return " Each node of " + wording::group(old->name) +
+             " then has a memory of its own, so a user may not see what they have written.";
+  return "";
+}
+
 Fix review_fix(Examination& original, const Attempt& best, const std::vector<Topic>& kept) {
   Examination& fixed = *best.examination;
   const Verdict& verdict = best.judgment.verdict;
@@ -200,7 +212,7 @@ Fix review_fix(Examination& original, const Attempt& best, const std::vector<Top
     const std::string title = "\"" + other.title + "\"";
     if (std::ranges::count(kept, other.topic) == 0) {
       fix.sentence += " " + title +
-                      (other.status == Status::missed ? " is still missed (" + other.figure + ")."
+                      (other.status == Status::missed ? " is then missed (" + other.figure + ")."
                                                       : " is then not measured.");
       continue;
     }
@@ -208,8 +220,9 @@ Fix review_fix(Examination& original, const Attempt& best, const std::vector<Top
     fix.sentence += " But then " + title + " is not met. " + other.sentence;
     fix.is_enough = false;
   }
-  fix.sentence +=
-      describe_new_settings(original.written_design().system, fixed.written_design().system);
+  const world::System &before = original.written_design().system,
+                      &after = fixed.written_design().system;
+  fix.sentence += describe_split_memory(before, after) + describe_new_settings(before, after);
   return fix;
 }
 

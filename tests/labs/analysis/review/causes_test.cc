@@ -304,6 +304,15 @@ TEST(LongRun, MustGetThroughTheUsersListOfKeys) {
       small_design("keys.trace = '" + keys + "'", api("on.view = 'work 1ms'"), {{"load", "1/s"}})));
 }
 
+TEST(Fix, SaysThatMoreNodesSplitTheMemoryOfAService) {
+  const std::string summary = summary_of(quick_review(
+      small_design("",
+                   "{ name = 'api', kind = 'service', settings = { workers = 1, time = '10ms' } }",
+                   {{"load", "120/s"}}),
+      /*tries_fixes=*/true));
+  EXPECT_TRUE(program::has(summary, "Each node of `api` then has a memory of its own")) << summary;
+}
+
 // A burst seldom begins and ends with the second in which most requests fail.
 TEST(NamedCause, IsWhatWasFullForMostOfTheWorstSecond) {
   Runner runner{.go_on = [] { return true; }};
