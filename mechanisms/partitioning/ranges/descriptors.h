@@ -22,6 +22,7 @@ inline constexpr core::Descriptor kRanges{
     .usual_role = "follower",
     .main_settings = {"ranges", "copies", "workers", "time"},
     .workers = {.count = "workers", .time = "time"},
+    .data = {.split_size = "split_keys"},
     .provides = {core::Interface::store},
     .operations = core::kStoreOperations,
     .properties = {core::Property::linearizable, core::Property::durable,

@@ -53,7 +53,7 @@ inline constexpr core::Descriptor kPlacement{
     .key_metrics = {{{.name = "placement_imbalance_percent",
                       .title = "Load imbalance",
                       .caption = "imbalance"}}},
-    .data = {.replicas = "replicas"},
+    .data = {.replicas = "replicas", .split_size = "split_bytes"},
     .sharding = {.order_setting = "order"},
 };
 

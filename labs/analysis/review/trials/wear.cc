@@ -91,13 +91,10 @@ bool adds_up_in_week(const std::vector<double>& figures, core::Duration window) 
 // The setting of that store, or of its driver, that limits the size of a shard. Empty if there is no limit.
 std::string size_that_splits(const world::System& system, const world::Group& store) {
   for (const world::Group& group : system.groups)
-    for (const core::SettingInfo& setting : group.kind->settings)
-      if (setting.late_effect == core::LateEffect::reserve &&
-          (setting.unit == "bytes" || setting.unit == "keys") &&
-          (&group == &store ||
-           (!group.kind->calls_interfaces() && std::ranges::count(group.to, store.name) > 0)) &&
-          number_of(group, setting.name) > 0)
-        return group.name + "." + setting.name;
+    if (const std::string_view size = group.kind->descriptor.data.split_size;
+        (&group == &store || std::ranges::count(group.to, store.name) > 0) &&
+        number_of(group, size) > 0)
+      return group.name + "." + std::string(size);
   return "";
 }
 
@@ -171,8 +168,7 @@ std::string gap_in_splits(const world::System& system) {
     const auto is_other_key = [&](const DataUse& other) {
       return other.request == use.request && other.step == use.step && other.key != use.key;
     };
-    if (!use.is_in_transaction() || use.store == nullptr ||
-        !use.store->kind->descriptor.has_routing_table || std::ranges::none_of(uses, is_other_key))
+    if (!use.is_in_transaction() || use.store == nullptr || std::ranges::none_of(uses, is_other_key))
       continue;
     if (const std::string size = size_that_splits(system, *use.store); !size.empty())
       return "But " + describe_action(use.step, use.action) +

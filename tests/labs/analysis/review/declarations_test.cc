@@ -44,6 +44,7 @@ TEST(Descriptor, NamesOnlySettingsAndValuesThatExist) {
                                         data.chain_length,
                                         data.max_bytes,
                                         data.replicas,
+                                        data.split_size,
                                         data.cache_bytes,
                                         data.cache_entries,
                                         data.fill_lease,
