@@ -220,24 +220,38 @@ std::optional<Cause> oversized_argument(const DataUses& uses, Inflows inflows, d
   return std::nullopt;
 }
 
-// Within that many seconds, which are more than a week. Empty if nothing does.
-std::string what_runs_out(const world::System& system, const DataUses& uses,
-                          const Requirements& required, const LoadResult& usual, double time) {
-  const double hottest = usual.key_skew.hottest_share;
-  const Inflows inflows =
-      aged_to(inflows_with_peak(uses, usual.key_skew.same_key_chance, required), time);
+// A disk, a memory, a value or a quota that is used up.
+struct Exhaustion {
+  Cause cause;         // Its figures are those of a week.
+  std::string clause;  // As in Shortage.
+  bool is_of_endless_log = false;
+};
+
+// Within `horizon` seconds, which are at least a week.
+std::vector<Exhaustion> find_exhaustions(const world::System& system, const DataUses& uses,
+                                         const Requirements& required, const LoadResult& usual,
+                                         double horizon) {
+  const KeySkew& skew = usual.key_skew;
+  const Inflows inflows = aged_to(inflows_with_peak(uses, skew.same_key_chance, required), horizon);
+  std::vector<Exhaustion> found;
+  if (const auto oversized = oversized_argument(uses, inflows, skew.hottest_share))
+    found.push_back({*oversized, "a value may be too large for its handler"});
   for (const Inflow& all : inflows) {
-    const Inflow hot = hottest_key_of(all, hottest);
+    const Inflow hot = hottest_key_of(all, skew.hottest_share);
     const std::string writer = wording::group(hot.write.service->name);
-    if (diagnose_quota(all, usual.key_skew)) return "a `limit` of " + writer + " may be used up";
     if (hot.bytes_after(kWeek) > hot.max_value)
-      return "a value that " + writer + " extends may be too large";
+      found.push_back({outgrown("", "A value that " + writer + " extends", hot.max_value,
+                                hot.bytes_after(1), 1),
+                       "a value that " + writer + " extends may be too large"});
+    if (const auto quota = diagnose_quota(all, skew))
+      found.push_back({*quota, "a `limit` of " + writer + " may be used up"});
   }
-  if (oversized_argument(uses, inflows, hottest)) return "a value may be too large for its handler";
   for (const world::Group& group : system.groups)
-    if (full_node(system, group, uses, required, usual, Luck::good, time))
-      return wording::group(group.name) + " may be full";
-  return "";
+    if (const auto full = full_node(system, group, uses, required, usual, Luck::good, horizon))
+      found.push_back({.cause = *full,
+                       .clause = wording::group(group.name) + " may be full",
+                       .is_of_endless_log = is_log(group) && !age_limit(group)});
+  return found;
 }
 
 double aged_bytes_of_key(const DataUses& uses, const DataUse& read, const Inflows& inflows,
@@ -451,23 +465,9 @@ world::System system_before_growth(const Design& design) {
 Causes diagnose_growth(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
-  const Inflows inflows =
-      inflows_with_peak(uses, usual.key_skew.same_key_chance, design.requirements);
   Causes causes;
-  if (const auto oversized = oversized_argument(uses, inflows, usual.key_skew.hottest_share))
-    causes.push_back(*oversized);
-  for (const Inflow& all : inflows) {
-    const Inflow hot = hottest_key_of(all, usual.key_skew.hottest_share);
-    const std::string writer = wording::group(hot.write.service->name);
-    if (hot.bytes_after(kWeek) > hot.max_value)
-      causes.push_back(outgrown("", "A value that " + writer + " extends", hot.max_value,
-                                hot.bytes_after(1), 1));
-    if (const auto quota = diagnose_quota(all, usual.key_skew)) causes.push_back(*quota);
-  }
-  for (const world::Group& group : system.groups)
-    if (const auto full = full_node(system, group, uses, design.requirements, usual);
-        full && (!is_log(group) || age_limit(group)))
-      causes.push_back(*full);
+  for (const Exhaustion& found : find_exhaustions(system, uses, design.requirements, usual, kWeek))
+    if (!found.is_of_endless_log) causes.push_back(found.cause);  // That is only a doubt.
   for (const Inflow& rows : inflows_of(uses))
     if (rows.outrun_timer && rows.rate > 0 && rows.lifetime == kCountless)
       causes.push_back(diagnose_slow_sweep(rows));
@@ -478,8 +478,9 @@ Shortage first_shortage(const Design& design, const LoadResult& usual) {
   const world::System system = system_before_growth(design);
   const DataUses uses = trace_data(system, usual.actions);
   const auto after = [&](int days) {
-    return Shortage{what_runs_out(system, uses, design.requirements, usual, days * kDay),
-                    days * kDay};
+    const std::vector<Exhaustion> found =
+        find_exhaustions(system, uses, design.requirements, usual, days * kDay);
+    return Shortage{found.empty() ? "" : found.front().clause, days * kDay};
   };
   int enough = 7, too_many = 365;
   if (after(too_many).clause.empty()) return {};
