@@ -12,6 +12,7 @@ struct Cause {
   double severity = 1;                  // Less for an outage that ends.
   bool needs_workers = false;  // Rather than nodes, which would each have a queue of their own.
   bool may_be_storm = false;  // Without repeated calls, it may have all the capacity that it needs.
+  std::string_view heading{};  // A few words for the verdict, where its type says too little.
 };
 using Causes = std::vector<Cause>;
 

@@ -48,8 +48,8 @@ Judgment judge_load(Examination& examination) {
   }
   if (Causes full = diagnose_growth(examination.design(), examination.usual()); !full.empty()) {
     full.front().weakness.run = point.load_run;
-    const bool is_quota = full.front().weakness.type == Weakness::Type::errors;
-    return missed_for(full, is_quota ? "a limit is used up" : "the data outgrows it", 1);
+    const std::string heading(full.front().heading);
+    return missed_for(full, heading.empty() ? "the data outgrows it" : heading, 1);
   }
   for (const Soak& soak : examination.soaks())
     if (!soak.load.point.holds)

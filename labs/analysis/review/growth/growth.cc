@@ -110,7 +110,8 @@ Cause diagnose_slow_sweep(const Inflow& rows) {
                        "Rows of " + wording::group(rows.write.key) + " arrive at " +
                            wording::rate(rows.gross_rate) + ", but the timer of " +
                            wording::group(rows.outrun_timer->origin->name) + " removes only " +
-                           wording::rate(rows.gross_rate - rows.rate) + advice}};
+                           wording::rate(rows.gross_rate - rows.rate) + advice},
+          .heading = "a timer falls behind"};
 }
 
 // `group`: in which more room would help. No number of nodes makes room for a single value.

@@ -162,7 +162,7 @@ std::string gap_in_quota(const world::System& system, const DataUses& uses, cons
 }  // namespace
 
 std::optional<Cause> diagnose_quota(const Inflow& counters, const KeySkew& skew) {
-  Cause cause{.weakness = {Weakness::Type::errors, "", ""}};
+  Cause cause{.weakness = {Weakness::Type::errors, "", ""}, .heading = "a limit is used up"};
   if (const Inflow hot = hottest_key_of(counters, skew.hottest_share);
       hot.writes_after(kWeek) > hot.quota)
     cause.weakness.sentence =

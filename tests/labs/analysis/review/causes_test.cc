@@ -304,6 +304,14 @@ TEST(LongRun, MustGetThroughTheUsersListOfKeys) {
       small_design("keys.trace = '" + keys + "'", api("on.view = 'work 1ms'"), {{"load", "1/s"}})));
 }
 
+TEST(Heading, SaysWhatRunsOut) {
+  const auto heading = [](const std::string& name) {
+    return quick_review(design_in(name)).verdicts.front().figure;
+  };
+  EXPECT_EQ(heading("counter-starts-high"), "a limit is used up");
+  EXPECT_EQ(heading("cursor-falls-behind"), "a timer falls behind");
+}
+
 TEST(Fix, SaysThatMoreNodesSplitTheMemoryOfAService) {
   const std::string summary = summary_of(quick_review(
       small_design("",
