@@ -113,7 +113,7 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
       {load.point.holds || load.queue.subscription
            ? diagnose_latency(examination.runner(), examination.design(), load)
            : overload_at(examination, load)},
-      figure,
+      std::isinf(tail_ms) ? "requests fail" : figure,
       std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
   if (std::isinf(tail_ms)) return missed;
   std::string& cause = missed.verdict.sentence;

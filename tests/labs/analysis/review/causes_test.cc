@@ -312,6 +312,12 @@ TEST(Heading, SaysWhatRunsOut) {
   EXPECT_EQ(heading("cursor-falls-behind"), "a timer falls behind");
 }
 
+TEST(Heading, OfLatencySaysThatRequestsFail) {
+  const Report report = quick_review(small_design(
+      "", api("on.view = 'work 1ms', settings.errors = 0.2"), {{"latency", "p99 < 1s"}}));
+  EXPECT_EQ(report.verdicts.back().figure, "requests fail") << summary_of(report);
+}
+
 TEST(Fix, SaysThatMoreNodesSplitTheMemoryOfAService) {
   const std::string summary = summary_of(quick_review(
       small_design("",
