@@ -3,7 +3,9 @@
 set(desktop ${CMAKE_CURRENT_LIST_DIR})
 set(share ${CMAKE_INSTALL_DATADIR})
 
-set_target_properties(faultline PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/faultline")
+# One search path serves the build and the installation. CMake pads a path that it must replace later with empty entries, and the
+# loader takes those for the current folder.
+set_target_properties(faultline PROPERTIES INSTALL_RPATH "$ORIGIN/lib;$ORIGIN/../lib/faultline" BUILD_WITH_INSTALL_RPATH ON)
 install(TARGETS faultline)
 install(TARGETS engine DESTINATION lib/faultline)
 install(FILES ${desktop}/faultline.desktop DESTINATION ${share}/applications)

@@ -56,6 +56,16 @@ TEST_F(Install, ShowsOneVersionEverywhere) {
   EXPECT_TRUE(has(program::text_of(home / "a.html"), "faultline " + version));
 }
 
+// That folder may have come from somebody else, with a lab in it.
+TEST_F(Install, LoadsNoLibraryFromTheCurrentFolder) {
+  for (const char* name : {"libfaultline.so", "libsqlite3.so.0", "libstdc++.so.6"})
+    home.file(name, "The loader would refuse this file.");
+  for (const std::string& program : Words{"faultline", faultline_path()}) {
+    const Ran ran = run({program, "run", "raft-elections"});
+    EXPECT_EQ(ran.code, 0) << program << ": " << ran.err;
+  }
+}
+
 TEST_F(Install, TheDesktopHasAMenuEntryThatOpensRunFiles) {
   const Ran entry = run({"desktop-file-validate", prefix / "share/applications/faultline.desktop"});
   EXPECT_EQ(entry.out + entry.err, "");
