@@ -1,9 +1,11 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(faultline VERSION 0.1.0 LANGUAGES CXX ASM)
+include(labs/families/compiler.cmake)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are no modules, and a file that is scanned for them stays out of unity builds.
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
@@ -29,7 +31,9 @@ if(FAULTLINE_STRICT AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options(-Wcomma)  # g++ has no such warning.
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  add_compile_options(-Wno-restrict)  # g++ 12 reports false overlaps in std::string's operator+ (PR 105651).
+  # g++ misses that a std::variant's index guards its content, and reports a just-checked optional or variant as uninitialized
+  # (PR 105562).
+  add_compile_options(-Wno-maybe-uninitialized)
   if(CMAKE_UNITY_BUILD)
     add_compile_options(-Wno-subobject-linkage)  # A unity build #includes every source file.
   endif()
@@ -39,11 +43,6 @@ endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_UNITY_BUILD)
   # In a unity build, file-scope names are visible to later files. g++ and the other builds still check for shadowing.
   add_compile_options(-Wno-shadow)
-endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND (FAULTLINE_SANITIZE OR CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13))
-  # With -fsanitize, g++ 12 misses that a std::variant's index guards its content, and reports a just-checked optional or variant
-  # as uninitialized (PR 105562). g++ 14 does so even without it. The other builds keep the warning.
-  add_compile_options(-Wno-maybe-uninitialized)
 endif()
 # Code that runs once per event needs -O2. The rest of labs/ and app/ (COLD) compiles in three quarters of the time with -O1
 # and, as tests/bench/run shows, runs just as fast. -Og would save another quarter, but a world would run at half speed.
@@ -148,7 +147,7 @@ list(FILTER HOT_SOURCES INCLUDE REGEX "/labs/(engine/(world|record|timeline|outc
 list(REMOVE_ITEM ENGINE_SOURCES ${HOT_SOURCES})
 add_library(hot OBJECT ${HOT_SOURCES})
 target_compile_options(hot PRIVATE ${SHARED_CODE})
-target_link_libraries(hot PRIVATE SQLite::SQLite3)
+target_link_libraries(hot PRIVATE SQLite3::SQLite3)
 # Embed the lab files in the program. This needs a separate script, because CMake lists split at semicolons.
 file(GLOB_RECURSE LAB_FILES CONFIGURE_DEPENDS labs/course/*)
 add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/lab_files.cc
@@ -170,7 +169,7 @@ target_link_options(engine PRIVATE ${SHARED_LINK})
 # Asio 1.22 picks its allocator from a standard library macro whose visibility depends on include order. Fix the choice so that
 # all files agree.
 target_compile_definitions(engine PUBLIC ASIO_STANDALONE ASIO_NO_DEPRECATED ASIO_DISABLE_STD_ALIGNED_ALLOC)
-target_link_libraries(engine PUBLIC SQLite::SQLite3 Threads::Threads PRIVATE PkgConfig::MD4C PkgConfig::ZSTD OpenSSL::Crypto fmt::fmt ${CMAKE_DL_LIBS})
+target_link_libraries(engine PUBLIC SQLite3::SQLite3 Threads::Threads PRIVATE PkgConfig::MD4C PkgConfig::ZSTD OpenSSL::Crypto fmt::fmt ${CMAKE_DL_LIBS})
 link_mechanisms(engine PRIVATE)
 target_precompile_headers(engine PRIVATE <algorithm> <functional> <map> <memory> <string> <vector>
                           <labs/engine/timeline/timeline.h>)

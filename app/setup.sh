@@ -1,14 +1,15 @@
 # Shared by app/run and tests/run: installs missing packages, configures and builds. Source it; do not execute it.
 # Works from any directory; everything below runs in the project root.
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
+. app/toolchain.sh
 
-COMPILER_PACKAGES=(g++ cmake ninja-build pkg-config)
+COMPILER_PACKAGES=(libc6-dev binutils ninja-build pkg-config)
 LIBRARY_PACKAGES=(libasio-dev libsqlite3-dev libtomlplusplus-dev libcli11-dev libfmt-dev nlohmann-json3-dev libxxhash-dev libmd4c-dev
                   libssl-dev libzstd-dev)
 WINDOW_PACKAGES=(libimgui-dev libglfw3-dev libgl-dev libfreetype-dev fonts-inter fonts-jetbrains-mono fonts-font-awesome
                  libgl1-mesa-dri)
 TEST_PACKAGES=(libgtest-dev librapidcheck-dev libexpat1-dev)
-SYSTEM_TEST_PACKAGES=(clang libclang-rt-dev git sqlite3 chromium xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
+SYSTEM_TEST_PACKAGES=(clang-22 libclang-rt-22-dev git sqlite3 chromium xvfb xdotool x11-utils x11-xkb-utils tshark graphviz prometheus parallel
   redis-tools curl wrk libmemcached-tools postgresql python3-kazoo python3-authlib python3-requests jose zsh bash-completion man-db dpkg-dev file bind9-dnsutils
   nginx haproxy zookeeper kcat python3-kafka mosquitto-clients desktop-file-utils shared-mime-info libglib2.0-bin
   slurmctld slurmd slurm-client munge openssh-server openssh-client)
@@ -141,12 +142,14 @@ locked() {
 # configure NAME=VALUE..: runs CMake unless the build folder already has these options.
 configure() { locked configure_now "$@"; }
 configure_now() {
-  local option made=1
+  local option made=1 fresh=
+  require_toolchain
+  [ -d "build/CMakeFiles/$(version_of cmake)" ] || made= fresh=--fresh  # An older toolchain may have made this folder.
   for option in "$@"; do
     grep -qs "^${option%%=*}:[A-Z]*=${option#*=}$" build/CMakeCache.txt || made=
   done
   [ -n "$made" ] && [ -f build/build.ninja ] && return
-  cmake --preset release "${@/#/-D}" >build/configure.log 2>&1 || {
+  cmake --preset release $fresh "${@/#/-D}" >build/configure.log 2>&1 || {
     tail -n 20 build/configure.log >&2
     give_up "CMake could not configure the build. If this folder was moved, or the system upgraded, remove $PWD/build and try again."
   }

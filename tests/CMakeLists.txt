@@ -3,6 +3,8 @@
 find_package(GTest REQUIRED)
 find_package(EXPAT REQUIRED)
 
+list(APPEND CMAKE_BUILD_RPATH ${CMAKE_LIBRARY_OUTPUT_DIRECTORY})  # The compiler's C++ library may be there.
+
 # With -O0, tests take longer to compile, and run up to ten times slower. determinism/compare.sh compiles them but never runs them.
 add_compile_options(${COLD} $<$<CONFIG:None>:-O0>)
 

@@ -17,6 +17,19 @@ endforeach()
 install(FILES ${desktop}/faultline.bash DESTINATION ${share}/bash-completion/completions RENAME faultline)
 install(FILES ${desktop}/faultline.zsh DESTINATION ${share}/zsh/site-functions RENAME _faultline)
 
+# A GCC that is not the system's brings a newer C++ library. It goes beside the engine, where every program looks first.
+set(gcc_notice "")
+foreach(name libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE path OUTPUT_STRIP_TRAILING_WHITESPACE)
+  file(REAL_PATH ${path} path)
+  if(EXISTS ${path} AND NOT path MATCHES "^(/usr)?/lib")
+    file(CREATE_LINK ${path} ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}/${name} SYMBOLIC)
+    install(FILES ${path} DESTINATION lib/faultline RENAME ${name})
+    string(APPEND gcc_notice "Faultline comes with ${name} of GCC ${CMAKE_CXX_COMPILER_VERSION}, copyright Free Software Foundation, "
+           "under the GPL, version 3 or later, with the GCC Runtime Library Exception. Its source is at https://gcc.gnu.org.\n\n")
+  endif()
+endforeach()
+
 # The program writes its own man page, from the texts of `--help`.
 install(CODE "
   set(folder \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_MANDIR}/man1)
@@ -25,7 +38,7 @@ install(CODE "
   file(CHMOD \${folder}/faultline.1.gz PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)")
 
 # Fonts and header-only libraries are compiled in, and their licenses must come with every copy.
-set(notices "")
+set(notices "${gcc_notice}")
 foreach(package fonts-inter fonts-jetbrains-mono fonts-font-awesome libimgui-dev libstb-dev nlohmann-json3-dev libcli11-dev libtomlplusplus-dev libasio-dev
                 libxxhash-dev)
   if(EXISTS /usr/share/doc/${package}/copyright)
@@ -55,6 +68,6 @@ set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXE
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION education)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "g++, cmake, ninja-build, libgtest-dev")  # For `faultline new-family`.
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "g++ (>= 4:16), cmake (>= 4.4), ninja-build, libgtest-dev")  # For `faultline new-family`.
 set(CPACK_PRE_BUILD_SCRIPTS ${desktop}/debian.cmake)
 include(CPack)

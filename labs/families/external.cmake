@@ -18,8 +18,9 @@ set(HEADER_FOLDER ${CMAKE_SOURCE_DIR})
 configure_file(FaultlineConfig.cmake.in ${engine_folder}/FaultlineConfig.cmake @ONLY)
 set(HEADER_FOLDER ../../include/faultline)
 configure_file(FaultlineConfig.cmake.in installed/FaultlineConfig.cmake @ONLY)
+configure_file(compiler.cmake ${engine_folder}/compiler.cmake COPYONLY)
 configure_file(family.cmake ${engine_folder}/family.cmake COPYONLY)
-install(FILES ${CMAKE_CURRENT_BINARY_DIR}/installed/FaultlineConfig.cmake family.cmake DESTINATION lib/faultline)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/installed/FaultlineConfig.cmake compiler.cmake family.cmake DESTINATION lib/faultline)
 
 file(CREATE_LINK ${CMAKE_SOURCE_DIR}/assets/new_family ${engine_folder}/new_family SYMBOLIC)
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/assets/new_family DESTINATION lib/faultline PATTERN run

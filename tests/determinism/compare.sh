@@ -6,8 +6,8 @@ source=$1 build=$2
 
 # The second build also checks that everything compiles without clang warnings.
 log=$build/determinism-clang.log
-cmake -S "$source" -B "$build/determinism/clang" -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=None \
-  -DCMAKE_UNITY_BUILD=ON -DFAULTLINE_TESTS=ON -DFAULTLINE_STRICT=ON -DCMAKE_CXX_FLAGS=-O1 >"$log" 2>&1 &&
+cmake -S "$source" -B "$build/determinism/clang" -G Ninja --toolchain "$source/tests/clang.cmake" -DCMAKE_BUILD_TYPE=None \
+  -DCMAKE_UNITY_BUILD=ON -DFAULTLINE_TESTS=ON -DFAULTLINE_STRICT=ON -DCMAKE_CXX_FLAGS_NONE=-O1 >"$log" 2>&1 &&
   cmake --build "$build/determinism/clang" --target all digests >>"$log" 2>&1 &&
   cmake --build "$build" --target digests >>"$log" 2>&1 ||
   { tail -n 30 "$log" >&2; exit 1; }

@@ -2,11 +2,12 @@
 # it needs only half of mechanisms, labs and app, and so builds in a third of the time. It requires clang: the same objects are
 # tested by hostile_test with mutated inputs and by coverage-guided libFuzzer (tests/fuzz). sanitized.sh and tests/fuzz/run build
 # it.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(hostile LANGUAGES CXX)
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 option(THREADS "look for races between threads, not for misused memory: no program can do both" OFF)
 get_filename_component(root ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
 find_program(CCACHE ccache)
@@ -54,7 +55,7 @@ function(units name)
   add_library(${name} STATIC ${sources})
   set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   target_include_directories(${name} PUBLIC ${root})
-  target_link_libraries(${name} PUBLIC SQLite::SQLite3 Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::MD4C PkgConfig::ZSTD OpenSSL::Crypto)
+  target_link_libraries(${name} PUBLIC SQLite3::SQLite3 Threads::Threads fmt::fmt nlohmann_json::nlohmann_json PkgConfig::MD4C PkgConfig::ZSTD OpenSSL::Crypto)
 endfunction()
 
 file(GLOB_RECURSE gateways CONFIGURE_DEPENDS RELATIVE ${root} ${root}/labs/gateways/*.cc)

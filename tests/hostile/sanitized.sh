@@ -16,7 +16,7 @@ built() {  # built NAME TARGET.. [-DOPTION]: builds the project of this folder i
   local into=$BUILD/$1 targets=("${@:2}")
   local options=()
   [[ ${targets[-1]} != -D* ]] || { options=("${targets[-1]}") && unset 'targets[-1]'; }
-  cmake -S "$source/tests/hostile" -B "$into" -G Ninja -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=None \
+  cmake -S "$source/tests/hostile" -B "$into" -G Ninja --toolchain "$source/tests/clang.cmake" -DCMAKE_BUILD_TYPE=None \
     -DOPTIMIZATION=$optimization "${options[@]}" >"$into.log" 2>&1 &&
     cmake --build "$into" --target "${targets[@]}" >>"$into.log" 2>&1 ||
     { tail -n 30 "$into.log" >&2; exit 1; }

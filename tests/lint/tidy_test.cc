@@ -146,23 +146,8 @@ TEST(Tidy, LabsDoNotDependOnTheWindow) {
 TEST(Tidy, NoCodeUsesCoroutines) {
   for (const char* folder : {"mechanisms", "labs", "app"})
     EXPECT_EQ(matches(folder, R"re(\b(co_await|co_yield|co_return)\b)re"), "")
-        << "g++ 12.2 destroys temporaries twice";
-}
-
-// The builds with clang belong to slower tiers, so the quick one would not notice.
-TEST(Tidy, NoCodeUsesViewsOrSubranges) {
-  const std::string pattern =
-      R"re(\bviews::|\branges::(\w+_view|subrange|(stable_)?partition|remove(_if)?|unique|rotate|equal_range|search(_n)?|find_end)\b)re";
-  for (const char* folder : {"mechanisms", "labs", "app", "tests"})
-    EXPECT_EQ(matches(folder, pattern, "tidy_test.cc"), "")
-        << "clang 14 cannot compile these with libstdc++ 12: use the algorithm on iterators";
-}
-
-// These overloads wrap the list in a subrange.
-TEST(Tidy, NoRangeAlgorithmTakesAnInitializerList) {
-  for (const char* folder : {"mechanisms", "labs", "app", "tests"})
-    EXPECT_EQ(matches(folder, R"re(\branges::(min|max|minmax)\(\{)re"), "")
-        << "clang 14 cannot compile this with libstdc++ 12: pass a std::array";
+        << "a node is a state machine: its state must be visible, and it must be able to crash "
+           "anywhere";
 }
 
 TEST(Tidy, WorldsUseNoOrderThatDiffersBetweenMachines) {

@@ -27,14 +27,15 @@ const std::string kRoot = source_path();
 class Scripts : public ::testing::Test {
  protected:
   Scripts() {
-    for (const char* script : {"app/run", "app/build", "app/setup.sh", "tests/run",
-                               "tests/bench/run", "labs/families/family.cmake", ".ci/run"})
+    for (const char* script :
+         {"app/run", "app/build", "app/setup.sh", "app/toolchain.sh", "tests/run",
+          "tests/bench/run", "labs/families/family.cmake", ".ci/run"})
       folder_.file(script, program::text_of(kRoot + "/" + script), true);
     folder_.file("CMakePresets.json",
                  R"({"version": 6, "configurePresets": [{"name": "release", "generator": "Ninja",
       "binaryDir": "${sourceDir}/build"}]})");
     folder_.file("CMakeLists.txt",
-                 "set(REAL " + build_path("tests") + ")\n" + R"(cmake_minimum_required(VERSION 3.25)
+                 "set(REAL " + build_path("tests") + ")\n" + R"(cmake_minimum_required(VERSION 4.4)
       project(small LANGUAGES NONE)
       file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
       add_custom_target(faultline COMMAND cp ${CMAKE_SOURCE_DIR}/program faultline)
@@ -153,7 +154,7 @@ TEST_F(Scripts, TestsRunFailsWhenNoTestMatchesTheFilter) {
 
 TEST_F(Scripts, SystemTestsAndTheirPackagesComeOnlyWithTheOption) {
   as_user(0);
-  installed("g++|cmake|ninja-build|pkg-config|fonts*|nloh*|clang-format*|lib*");
+  installed("binutils|ninja-build|pkg-config|fonts*|nloh*|clang-format*|lib*");
   EXPECT_EQ(script("tests/run", {"irst"}).code, 0);
   EXPECT_FALSE(built("system_three_test"));
   EXPECT_EQ(installs(), Words{});
@@ -178,7 +179,7 @@ TEST_F(Scripts, ATestThatIsListedForATierRunsFromThatTierOn) {
 
 TEST_F(Scripts, AServerThatIsInstalledIsNeitherStartedNorLeftEnabled) {
   as_user(0);
-  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  installed("binutils|ninja-build|pkg-config|fonts*|lib*");
   const std::string wants = folder_ / "fake/etc/systemd/system/multi-user.target.wants";
   fs::create_directories(wants);
   fs::create_directories(folder_ / "fake/etc/rc2.d");
@@ -301,7 +302,7 @@ TEST_F(Scripts, ASetUpThatFailsShowsWhyAndStops) {
 TEST_F(Scripts, OnlyWhatIsMissingIsInstalled) {
   as_user(0);
   installed(
-      "g++|cmake|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*|libm*|libz*");
+      "binutils|pkg-config|libs*|libc*|libt*|libi*|libg*|libf*|fonts*|nloh*|libx*|libm*|libz*");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(installs(), Words{"ninja-build libasio-dev"});
@@ -311,15 +312,16 @@ TEST_F(Scripts, OnlyWhatIsMissingIsInstalled) {
 TEST_F(Scripts, APackageThatWasRemovedButNotPurgedIsMissing) {
   as_user(0);
   tool("dpkg-query",
-       "for word; do case $word in -*) ;; cmake) echo \"cmake config-files\" ;; *) echo \"$word "
+       "for word; do case $word in -*) ;; binutils) echo \"binutils config-files\" ;; *) echo "
+       "\"$word "
        "installed\" "
        ";; esac; done");
   EXPECT_EQ(script("app/run").code, 0);
-  EXPECT_EQ(installs(), Words{"cmake"});
+  EXPECT_EQ(installs(), Words{"binutils"});
 }
 
 TEST_F(Scripts, SudoIsUsedUnlessRoot) {
-  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  installed("binutils|ninja-build|pkg-config|fonts*|lib*");
   EXPECT_EQ(script("app/run").code, 0);
   EXPECT_EQ(installs(), Words{"nlohmann-json3-dev"});
   EXPECT_TRUE(std::regex_search(asked(), std::regex("sudo .*apt-get .* nlohmann-json3-dev\n")))
@@ -327,7 +329,7 @@ TEST_F(Scripts, SudoIsUsedUnlessRoot) {
 }
 
 TEST_F(Scripts, WithoutRightsThePackagesAreNamedAndNothingIsBuilt) {
-  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  installed("binutils|ninja-build|pkg-config|fonts*|lib*");
   trouble("no-sudo");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_EQ(ran.code, 1);
@@ -338,7 +340,7 @@ TEST_F(Scripts, WithoutRightsThePackagesAreNamedAndNothingIsBuilt) {
 
 TEST_F(Scripts, WhenAptFailsThePackagesAreNamedAndNothingIsBuilt) {
   as_user(0);
-  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  installed("binutils|ninja-build|pkg-config|fonts*|lib*");
   trouble("no-network");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_EQ(ran.code, 1);
@@ -346,6 +348,46 @@ TEST_F(Scripts, WhenAptFailsThePackagesAreNamedAndNothingIsBuilt) {
   EXPECT_TRUE(has(ran.err, "apt-get update && apt-get install nlohmann-json3-dev\n")) << ran.err;
   EXPECT_TRUE(std::regex_search(asked(), std::regex("\napt-get .* update\n"))) << asked();
   EXPECT_FALSE(fs::exists(folder_ / "build"));
+}
+
+// A machine whose compiler is too old.
+class OldCompiler : public Scripts {
+ protected:
+  OldCompiler() { tool("c++", "echo 'c++ (Debian 12.2.0-14) 12.2.0'"); }
+};
+
+TEST_F(OldCompiler, IsReplacedByOneInTheBuildFolderOnce) {
+  tool("micromamba", R"(echo "micromamba $*" >>"$LOG"
+    mkdir -p "$5/bin" && printf '#!/bin/sh\necho "g++ 16.2.0 $*"' >"$5/bin/any-g++"
+    chmod +x "$5/bin/any-g++")");
+  for (int run = 0; run < 2; ++run) EXPECT_EQ(script("app/run", {"labs"}).code, 0);
+  ASSERT_EQ(program::lines_of(asked()).size(), 1u) << asked();
+  EXPECT_TRUE(has(asked(), "--override-channels --channel conda-forge gxx_impl_")) << asked();
+  EXPECT_EQ(script("build/toolchain/bin/c++", {"a b"}).out, "g++ 16.2.0 --sysroot=/ a b\n");
+}
+
+TEST_F(OldCompiler, StopsTheBuildIfNoOtherCanBeFetched) {
+  tool("micromamba", "exit 1");
+  const Ran ran = script("app/run", {"labs"});
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_TRUE(has(ran.err, "GCC 16 could not be installed")) << ran.err;
+  EXPECT_FALSE(fs::exists(folder_ / "build/CMakeCache.txt"));
+}
+
+TEST_F(OldCompiler, IsNamedIfThereIsNoMicromamba) {
+  const Ran ran = program::run(
+      {"bash", "-c",
+       ". " + folder_ / "app/setup.sh" + "; command() { return 1; }; require_toolchain"},
+      with_tools());
+  EXPECT_EQ(ran.code, 1);
+  EXPECT_TRUE(has(ran.err, "needs GCC 16 or later, but `c++` is version 12.2.0")) << ran.err;
+}
+
+TEST_F(Scripts, ABuildFolderOfAnotherCMakeIsConfiguredAfresh) {
+  folder_.file("build/CMakeCache.txt", "LEFT_OVER:BOOL=ON\n");
+  folder_.file("build/build.ninja", "");
+  EXPECT_EQ(script("app/run", {"labs"}).code, 0);
+  EXPECT_FALSE(has(program::text_of(folder_ / "build/CMakeCache.txt"), "LEFT_OVER"));
 }
 
 // The tests pass, and the bare system ends with the given status. The script's clock is Bash's
@@ -385,7 +427,7 @@ TEST_F(CiScript, TheBareSystemEndsBeforeTheLimitAndIsThenReportedAsSkipped) {
 // continues from there.
 TEST_F(Scripts, CtrlCWhilePackagesAreInstalledStopsAfterThem) {
   as_user(0);
-  installed("g++|cmake|ninja-build|pkg-config|fonts*|lib*");
+  installed("binutils|ninja-build|pkg-config|fonts*|lib*");
   tool("apt-get",
        "touch \"$FAKE/begun\"; until [ -e \"$FAKE/noticed\" ]; do sleep 0.02; done; "
        "sleep 0.5; echo done >>\"$LOG\"");

@@ -33,10 +33,7 @@ TEST(ClientLibraries, KafkaPythonProducesAndConsumesInAGroup) {
 
 TEST(ClientLibraries, NodeRedisSpeaksVersionThree) {
   if (!std::filesystem::exists(build_path("npm/node_modules/redis")))
-    GTEST_SKIP() << "needs npm's redis";
-  if (program::run({"node", "-e", "process.exit(+(parseInt(process.versions.node) < 20))"}).code !=
-      0)
-    GTEST_SKIP() << "needs Node.js 20";
+    GTEST_SKIP() << "needs Node.js 26 and npm's redis";
   const program::Words script{"node", source_path("tests/system/clients/node_redis.js")};
   expect_all_done("raft-log-replication", "resp", script, "strings");
   expect_all_done("rebalance-stops-the-world", "resp", script, "streams");
