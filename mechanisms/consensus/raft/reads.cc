@@ -57,9 +57,7 @@ void Server::confirm_read_rounds(Step& step) {
   auto* leader = std::get_if<Leader>(&role_);
   if (leader == nullptr) return;
   std::uint64_t best = leader->confirmed;
-  for (const auto& [sent_round, when] : leader->sent) {
-    // clang 14 does not let a lambda capture a structured binding.
-    const std::uint64_t round = sent_round;
+  for (const auto& [round, when] : leader->sent) {
     const bool answered = log_.config().has_quorum([&](core::NodeId id) {
       if (id == id_) return true;
       const auto it = leader->others.find(id);

@@ -30,8 +30,9 @@ std::string Placement::split(core::Time now, ShardId id, std::string at,
   if (at <= shard->range.from || !shard->range.contains(at))
     return "shard " + std::to_string(id) + " cannot be split there";
   pending_[id] = {shard->epoch, now, {}, {}};
-  add_order(out, shard->owner,
-            SplitShard{.shard = id, .epoch = shard->epoch, .at = at, .fresh = fresh_++});
+  out.push_back(
+      {.to = shard->owner,
+       .order = SplitShard{.shard = id, .epoch = shard->epoch, .at = at, .fresh = fresh_++}});
   return "";
 }
 
@@ -46,11 +47,11 @@ std::string Placement::merge(core::Time now, ShardId left_id, ShardId right_id,
     return "the second is not the right neighbor of the first";
   if (left->owner != right->owner) return "they are on different nodes: move one of them first";
   pending_[left_id] = pending_[right_id] = {std::max(left->epoch, right->epoch), now, {}, {}};
-  add_order(out, left->owner,
-            MergeShards{.left = left_id,
-                        .left_epoch = left->epoch,
-                        .right = right_id,
-                        .right_epoch = right->epoch});
+  out.push_back({.to = left->owner,
+                 .order = MergeShards{.left = left_id,
+                                      .left_epoch = left->epoch,
+                                      .right = right_id,
+                                      .right_epoch = right->epoch}});
   return "";
 }
 
@@ -61,7 +62,8 @@ std::string Placement::move(core::Time now, ShardId id, core::NodeId to,
   if (const auto busy = busy_reason(*shard); !busy.empty()) return busy;
   if (shard->owner == to) return "it is already there";
   pending_[id] = {shard->epoch, now, shard->owner, to};
-  add_order(out, shard->owner, MoveShard{.shard = id, .epoch = shard->epoch, .to = to});
+  out.push_back(
+      {.to = shard->owner, .order = MoveShard{.shard = id, .epoch = shard->epoch, .to = to}});
   return "";
 }
 
@@ -77,8 +79,9 @@ std::string Placement::set_replicas(core::Time now, ShardId id, std::vector<core
     return "two copies would be on one node: its owner already has one";
   if (nodes == shard->replicas) return "they already have copies";
   pending_[id] = {shard->epoch, now, {}, {}};
-  add_order(out, shard->owner,
-            SetReadReplicas{.shard = id, .epoch = shard->epoch, .replicas = std::move(nodes)});
+  out.push_back(
+      {.to = shard->owner,
+       .order = SetReadReplicas{.shard = id, .epoch = shard->epoch, .replicas = std::move(nodes)}});
   return "";
 }
 

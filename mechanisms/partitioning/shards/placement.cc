@@ -106,7 +106,8 @@ void Placement::order_move(core::Time now, const Shard& shard, core::NodeId to,
   pending_[shard.id] = {shard.epoch, now, shard.owner, to};
   next_move_ =
       now + core::Duration(static_cast<core::Duration::rep>(60e9 / settings_.moves_per_minute));
-  add_order(out, shard.owner, MoveShard{.shard = shard.id, .epoch = shard.epoch, .to = to});
+  out.push_back(
+      {.to = shard.owner, .order = MoveShard{.shard = shard.id, .epoch = shard.epoch, .to = to}});
 }
 
 std::vector<AddressedOrder> Placement::plan_orders(core::Time now,
@@ -143,8 +144,9 @@ void Placement::order_splits(core::Time now, std::vector<AddressedOrder>& out) {
     if (at.empty() && settings_.thresholds().too_busy(usage_of(report))) at = report.load_cut;
     if (at.empty()) continue;
     pending_[shard.id] = {shard.epoch, now, {}, {}};
-    add_order(out, shard.owner,
-              SplitShard{.shard = shard.id, .epoch = shard.epoch, .at = at, .fresh = fresh_++});
+    out.push_back({.to = shard.owner,
+                   .order = SplitShard{
+                       .shard = shard.id, .epoch = shard.epoch, .at = at, .fresh = fresh_++}});
   }
 }
 
@@ -158,17 +160,16 @@ void Placement::order_merges(core::Time now, std::vector<AddressedOrder>& out) {
       continue;
     if (left.owner != right.owner) {
       // First move both to the same node; a replica there would have to be moved away beforehand.
-      const bool copy = std::find(right.replicas.begin(), right.replicas.end(), left.owner) !=
-                        right.replicas.end();
+      const bool copy = std::ranges::contains(right.replicas, left.owner);
       if (!copy && may_move(now, right.owner, left.owner)) order_move(now, right, left.owner, out);
       continue;
     }
     pending_[left.id] = pending_[right.id] = {std::max(left.epoch, right.epoch), now, {}, {}};
-    add_order(out, left.owner,
-              MergeShards{.left = left.id,
-                          .left_epoch = left.epoch,
-                          .right = right.id,
-                          .right_epoch = right.epoch});
+    out.push_back({.to = left.owner,
+                   .order = MergeShards{.left = left.id,
+                                        .left_epoch = left.epoch,
+                                        .right = right.id,
+                                        .right_epoch = right.epoch}});
   }
 }
 
@@ -197,9 +198,9 @@ void Placement::set_replicas(core::Time now, const std::vector<core::NodeId>& no
     replicas.push_back(best);
     loads.at(best) += report.reads / 2;
     pending_[shard.id] = {shard.epoch, now, {}, {}};
-    add_order(
-        out, shard.owner,
-        SetReadReplicas{.shard = shard.id, .epoch = shard.epoch, .replicas = std::move(replicas)});
+    out.push_back({.to = shard.owner,
+                   .order = SetReadReplicas{
+                       .shard = shard.id, .epoch = shard.epoch, .replicas = std::move(replicas)}});
   }
 }
 

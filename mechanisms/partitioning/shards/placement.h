@@ -106,14 +106,6 @@ struct AddressedOrder {
   core::NodeId to{};
   std::variant<MoveShard, SplitShard, MergeShards, SetReadReplicas> order{};
 };
-// Constructs in place: if it is moved in, g++ 12 wrongly warns about uninitialized members (PR
-// 105562).
-template <class KeyOrder>
-void add_order(std::vector<AddressedOrder>& out, core::NodeId to, KeyOrder order) {
-  AddressedOrder& entry = out.emplace_back();
-  entry.to = to;
-  entry.order.template emplace<KeyOrder>(std::move(order));
-}
 
 class Placement {
  public:

@@ -121,12 +121,9 @@ struct StoreOutput {
   std::vector<Shard> news{};  // Routing table entries changed by this call.
   std::vector<Sample> samples{};
 
-  // Constructs in place: moving a temporary variant makes g++ 12 wrongly warn about uninitialized
-  // members (PR 105562).
   template <class Message>
   void send(core::NodeId to, Message message) {
-    sends.emplace_back().to = to;
-    sends.back().message = std::move(message);
+    sends.push_back({.to = to, .message = std::move(message)});
   }
 };
 
