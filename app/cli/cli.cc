@@ -51,7 +51,7 @@ std::string unexpected_argument_error(const CLI::App& app, const std::string& wo
     return "`" + command + "` does not take `" + word + "`; `" + command +
            " --help` shows an example";
   const auto flag = word.substr(0, word.find('='));
-  if (std::find(valid_names.begin(), valid_names.end(), flag) != valid_names.end())
+  if (std::ranges::contains(valid_names, flag))
     return "`" + flag + "` must come after `" + command + "`";
   return "`" + command + "` has no option `" + flag + "`" +
          did_you_mean(flag, valid_names, "; available: " + strings::join_list(valid_names));
@@ -66,7 +66,7 @@ std::string format_parse_error(const CLI::App& app, const CLI::ParseError& error
     if (const auto colon = why.find(": "); colon != std::string::npos)
       return why.replace(colon, 1, "");
   if (dynamic_cast<const CLI::ArgumentMismatch*>(&error) != nullptr) {
-    const bool twice = why.find("At Most") != std::string::npos;
+    const bool twice = why.contains("At Most");
     return why.substr(0, why.find(':')) + (twice ? " can only be given once" : " needs a value");
   }
   const auto given = app.get_subcommands();

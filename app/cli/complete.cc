@@ -40,8 +40,7 @@ std::vector<const world::Kind*> node_kinds(const std::string& lab) {
   std::vector<const world::Kind*> kinds;
   try {
     for (const auto& group : catalog::load_lab(lab).system.groups)
-      if (std::find(kinds.begin(), kinds.end(), group.kind) == kinds.end())
-        kinds.push_back(group.kind);
+      if (!std::ranges::contains(kinds, group.kind)) kinds.push_back(group.kind);
   } catch (const guide::BadLab&) {
     return catalog::kinds();
   }

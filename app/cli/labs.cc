@@ -37,8 +37,7 @@ std::string format_course_map(const std::vector<guide::Lab>& labs) {
   std::vector<std::vector<std::string>> rows;
   std::vector<std::string> families;
   for (const auto& lab : labs)
-    if (std::find(families.begin(), families.end(), lab.family) == families.end())
-      families.push_back(lab.family);
+    if (!std::ranges::contains(families, lab.family)) families.push_back(lab.family);
   for (const auto& family : families) {
     rows.push_back({family, "", "", "", ""});
     for (const auto& lab : labs) {

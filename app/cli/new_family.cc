@@ -19,7 +19,7 @@ bool is_family_name(const std::string& name) {
   if (name.empty() || name.size() > kMaxFamilyNameLength) return false;
   if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
     return false;
-  return name.front() >= 'a' && name.back() != '-' && name.find("--") == std::string::npos;
+  return name.front() >= 'a' && name.back() != '-' && !name.contains("--");
 }
 
 // What already has this name; empty if it is free.

@@ -1,6 +1,7 @@
 // What the declarations of all subcommands share.
 #pragma once
 #include <CLI/CLI.hpp>
+#include <algorithm>
 
 #include "app/cli/subcommands.h"
 #include "labs/text/strings.h"
@@ -14,7 +15,7 @@ inline CLI::Validator choice_validator(std::vector<std::string> choices) {
   for (const auto& word : choices) name += word + "\n";
   return CLI::Validator(
       [choices](const std::string& word) {
-        if (std::find(choices.begin(), choices.end(), word) != choices.end()) return std::string();
+        if (std::ranges::contains(choices, word)) return std::string();
         return "takes " + strings::join_list(choices, "or") + ", not `" + word + "`" +
                did_you_mean(word, choices, "");
       },

@@ -25,7 +25,7 @@ bool is_numeric(std::string_view text) {
 
 TraceReader::TraceReader(std::istream& in) : in_(in) {
   if (!read_line()) throw TraceError("it contains no requests");
-  csv_ = line_.find(',') != std::string::npos;
+  csv_ = line_.contains(',');
   waiting_ = true;
   if (!csv_) return;
   split_line();

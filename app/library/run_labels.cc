@@ -33,8 +33,7 @@ void set_run_tags(json& labels, const std::vector<std::string>& tags) {
   std::vector<std::string> unique_tags;
   for (const auto& tag : tags)
     if (const auto item = truncate_utf8(tag, kMaxTag);
-        !item.empty() && unique_tags.size() < kMaxTags &&
-        std::find(unique_tags.begin(), unique_tags.end(), item) == unique_tags.end())
+        !item.empty() && unique_tags.size() < kMaxTags && !std::ranges::contains(unique_tags, item))
       unique_tags.push_back(item);
   if (unique_tags.empty()) labels.erase("tags");
   else labels["tags"] = unique_tags;

@@ -36,7 +36,7 @@ void Trash::restore(const std::string& path) {
         file = name;
         deleted = json_member_or<std::int64_t>(entry, "deleted", 0);
       }
-  if (file.empty() || file.find('/') != std::string::npos)
+  if (file.empty() || file.contains('/'))
     throw StorageError(fs::path(path).filename().string() + " is no longer in the trash");
   std::error_code error;
   if (fs::exists(fs::symlink_status(path, error))) throw StorageError(path + " already exists");

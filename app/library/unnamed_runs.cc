@@ -29,8 +29,7 @@ std::size_t delete_unnamed(std::vector<RunEntry>& runs, std::uint64_t limit,
       std::find_if(runs.begin(), runs.end(), is_unlabeled_run) - runs.begin());
   for (std::size_t i = before; bytes > limit && i-- > newest + 1;) {
     const RunEntry& run = runs[i];
-    if (!is_unlabeled_run(run) || std::find(open.begin(), open.end(), run.path) != open.end())
-      continue;
+    if (!is_unlabeled_run(run) || std::ranges::contains(open, run.path)) continue;
     if (has_bookmarks(run.path)) continue;  // Another window added one since the scan.
     record::remove_run_file(run.path);
     bytes -= run.bytes;

@@ -39,7 +39,7 @@ std::vector<std::string> read_command_prefixes(const toml::node& value, int line
   for (const auto& form : world::command_syntaxes()) verbs.emplace_back(form.verb);
   for (const auto& item : items) {
     const std::string verb = item.substr(0, item.find(' '));
-    if (std::find(verbs.begin(), verbs.end(), verb) != verbs.end()) continue;
+    if (std::ranges::contains(verbs, verb)) continue;
     const std::string near = core::closest_match(verb, verbs);
     throw_bad_lab(line, "unknown command `" + verb + "`" +
                             (near.empty() ? "" : ", did you mean `" + near + "`?"));

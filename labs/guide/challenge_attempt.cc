@@ -118,8 +118,7 @@ std::string ChallengeAttempt::why_forbidden(const world::Command& command,
   if ((!challenge_.allowed.empty() && !rules_cover_all(challenge_.allowed, command, world)) ||
       rules_cover_any(challenge_.forbidden, command, world))
     return "this challenge does not allow `" + text + "`";
-  if (!challenge_.bugs.empty() && text.starts_with("set ") &&
-      text.find("flaw.") != std::string::npos)
+  if (!challenge_.bugs.empty() && text.starts_with("set ") && text.contains("flaw."))
     return "bugs cannot be switched on or off in this challenge";
   if (challenge_.commands > 0 && commands >= challenge_.commands)
     return "this challenge allows " + core::text(challenge_.commands) +

@@ -245,10 +245,9 @@ std::optional<double> evaluate_operand(const Condition::Operand& operand, const 
 ConditionState evaluate(const Condition& c, const LabState& facts) {
   switch (c.kind) {
     case Condition::Kind::violation:
-      return {facts.violation().empty()
-                  ? c.negated
-                  : !c.negated && facts.violation().find(c.what) != std::string::npos,
-              facts.violation().empty() ? "none" : facts.violation()};
+      return {
+          facts.violation().empty() ? c.negated : !c.negated && facts.violation().contains(c.what),
+          facts.violation().empty() ? "none" : facts.violation()};
     case Condition::Kind::heard:
       return {facts.log_contains(c.what), facts.log_contains(c.what) ? "yes" : "not yet"};
     case Condition::Kind::read:

@@ -53,7 +53,7 @@ void add_operand_figure(const Condition::Operand& operand, std::vector<std::stri
     name = "operations failed";  // Over the whole run.
   // A timing has only percentiles.
   if (name.ends_with(')') && is_timing(operand.what)) name = operand.what + " p50";
-  if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
+  if (!std::ranges::contains(names, name)) names.push_back(name);
 }
 
 // The time after an earlier copy of a run's state.

@@ -71,7 +71,7 @@ std::vector<Term> parse_glossary(std::string_view page) {
 const Term* find_term(const std::vector<Term>& terms, std::string_view word) {
   const std::string wanted = strings::to_lower(word);
   const auto it = std::find_if(terms.begin(), terms.end(), [&](const Term& term) {
-    return std::find(term.forms.begin(), term.forms.end(), wanted) != term.forms.end();
+    return std::ranges::contains(term.forms, wanted);
   });
   return it == terms.end() ? nullptr : &*it;
 }

@@ -270,7 +270,7 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
     else lab.system = parse_system_toml(block.text, *reading.kinds, block.first_line);
     return;
   }
-  if (!top && std::find(in_step.begin(), in_step.end(), block.info) != in_step.end()) {
+  if (!top && std::ranges::contains(in_step, block.info)) {
     if (blank) throw_lab_error(fence, "this " + block.info + " block is empty");
     LabStep& step = lab.steps.back();
     if (block.info == "show") return read_direction(block.text, block.first_line, step.show);
@@ -287,7 +287,7 @@ void parse_code_block(const CodeBlock& block, ParseState& reading) {
   // Any other block is prose: code that the page shows.
   std::vector<std::string> settings = in_lab;
   settings.insert(settings.end(), in_step.begin(), in_step.end());
-  if (std::find(settings.begin(), settings.end(), block.info) != settings.end())
+  if (std::ranges::contains(settings, block.info))
     throw_lab_error(fence, "a `" + block.info + "` block belongs " +
                                (top ? "in a step, after a ## heading" : "before the first step"));
   const std::string near = core::closest_match(block.info, settings);
@@ -396,7 +396,7 @@ bool parse_heading_or_code_block(const Block& block, ParseState& reading) {
 
 ParseState parse_lab(std::string name, std::string_view text, const KindResolver* kinds) {
   if (text.size() > kMaxFile) throw BadLab("a lab file can be at most 1 MiB");
-  if (text.find('\0') != std::string_view::npos) throw BadLab("this is not a text file");
+  if (text.contains('\0')) throw BadLab("this is not a text file");
   if (is_too_complex(text))
     throw BadLab("the file has too many brackets, or its lists are nested too deeply");
   ParseState reading{{}, kinds};

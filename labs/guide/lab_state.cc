@@ -329,7 +329,7 @@ std::uint64_t LabState::dropped_count(std::string_view reason) const {
 
 bool LabState::log_contains(std::string_view text) const {
   return std::any_of(notes_.begin(), notes_.end(),
-                     [&](const auto& note) { return note.find(text) != std::string::npos; });
+                     [&](const auto& note) { return note.contains(text); });
 }
 
 }  // namespace guide

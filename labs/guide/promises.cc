@@ -9,7 +9,7 @@ std::vector<check::Promise> mentioned_promises(const Lab& lab) {
   for (const auto& step : lab.steps)
     for (const auto& condition : step.until)
       if (condition.kind == Condition::Kind::promise &&
-          std::find(promises.begin(), promises.end(), condition.promise) == promises.end())
+          !std::ranges::contains(promises, condition.promise))
         promises.push_back(condition.promise);
   return promises;
 }

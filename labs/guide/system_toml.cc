@@ -19,7 +19,7 @@ void reject_unknown_keys(const toml::table& table, int first_line,
                          const std::vector<std::string>& valid_keys, const char* where) {
   for (const auto& [key, value] : table) {
     const std::string name(key.str());
-    if (std::find(valid_keys.begin(), valid_keys.end(), name) != valid_keys.end()) continue;
+    if (std::ranges::contains(valid_keys, name)) continue;
     const std::string near = core::closest_match(name, valid_keys);
     const std::string list = strings::join(valid_keys, ", ");
     fail_at(value, first_line,

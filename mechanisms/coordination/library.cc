@@ -20,8 +20,7 @@ std::string LibraryProtocol::refusal(const interfaces::Call& call) {
                                             ? clients::keys_of(clients::parse_accesses(call.value))
                                             : std::vector{call.key};
   for (const std::string& key : keys)
-    if (key.empty() || key == kLocksNode || key.find('/') != std::string::npos ||
-        !is_valid_path(path_of(key)))
+    if (key.empty() || key == kLocksNode || key.contains('/') || !is_valid_path(path_of(key)))
       return "needs a plain node name as a key, without `/` and other than `" +
              std::string(kLocksNode) + "`";
   return "";

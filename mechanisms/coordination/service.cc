@@ -16,7 +16,7 @@ void Service::propose(Step& step, Command command) {
 
 void Service::on_message(Step& step, core::NodeId from, const Propose& m) {
   const bool of_client = m.command.action <= CommandType::close;
-  const bool of_server = std::find(servers_.begin(), servers_.end(), from) != servers_.end();
+  const bool of_server = std::ranges::contains(servers_, from);
   if (is_leader() && of_client && of_server) accept_proposal(step, m.command);
 }
 
@@ -122,7 +122,7 @@ void Service::confirm_with_leader(Step& step) {
 }
 
 void Service::on_message(Step& step, core::NodeId from, const Confirm& m) {
-  if (!is_leader() || std::find(servers_.begin(), servers_.end(), from) == servers_.end()) return;
+  if (!is_leader() || !std::ranges::contains(servers_, from)) return;
   ConfirmRequest asked{from, m.round, {}};
   for (const SessionId session : m.sessions)
     if (expiring_.count(session) == 0) {

@@ -98,9 +98,7 @@ struct Offer {
   bool has_keys() const { return is_store() || operations.contains(Function::statements); }
   bool is_topic() const { return operations.contains(Function::send); }
   bool is_lock() const { return operations.contains(Function::acquire); }
-  bool has_endpoint(std::string_view name) const {
-    return std::find(endpoints.begin(), endpoints.end(), name) != endpoints.end();
-  }
+  bool has_endpoint(std::string_view name) const { return std::ranges::contains(endpoints, name); }
   bool is_read_only(std::string_view endpoint) const {
     return std::ranges::count(read_only_endpoints, endpoint) > 0;
   }

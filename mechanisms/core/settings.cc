@@ -89,8 +89,7 @@ void group_by_part(std::vector<SettingInfo>& infos) {
   std::vector<SettingInfo> ordered;
   std::vector<std::string> parts{""};
   for (const auto& info : infos)
-    if (const std::string part(setting_prefix(info.name));
-        std::find(parts.begin(), parts.end(), part) == parts.end())
+    if (const std::string part(setting_prefix(info.name)); !std::ranges::contains(parts, part))
       parts.push_back(part);
   for (const auto& part : parts)
     for (const auto& info : infos)

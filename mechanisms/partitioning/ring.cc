@@ -50,7 +50,7 @@ std::vector<core::NodeId> Ring::nodes_clockwise(Position at, std::size_t count) 
   std::size_t next = arc_of(at);
   for (std::size_t met = 0; met < points_.size() && nodes.size() < count; ++met) {
     const core::NodeId node = points_[next].node;
-    if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) nodes.push_back(node);
+    if (!std::ranges::contains(nodes, node)) nodes.push_back(node);
     if (++next == points_.size()) next = 0;
   }
   return nodes;

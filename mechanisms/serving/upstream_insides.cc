@@ -52,7 +52,7 @@ core::NodeId UpstreamClient::sampled_peer(const Step& step, core::NodeId target)
   // A pool of several groups has no one connection that its samples would be about.
   if (callee_.caller == core::kNobody || callee_.nodes.empty()) return core::kNobody;
   if (target != core::kNobody && uses_library()) return shown_node(target);
-  if (std::ranges::find(callee_.nodes, target) != callee_.nodes.end()) return target;
+  if (std::ranges::contains(callee_.nodes, target)) return target;
   if (step.locations.empty()) return callee_.nodes.front();
   return *std::ranges::min_element(callee_.nodes, {}, [&](core::NodeId node) {
     return core::round_trip(step.here, step.locations.of(node));

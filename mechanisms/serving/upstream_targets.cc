@@ -11,7 +11,7 @@ namespace serving {
 namespace {
 
 bool contains_node(const std::vector<core::NodeId>& nodes, core::NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+  return std::ranges::contains(nodes, node);
 }
 
 }  // namespace
@@ -36,8 +36,7 @@ std::string UpstreamClient::run_admin_command(Step& step, std::string_view line,
   const core::NodeId target = names.find(words[1]);
   std::string why = "`" + words[1] + "` is not an upstream of this node";
   for (UpstreamClient* const upstream : upstreams)
-    if (std::find(upstream->targets_.begin(), upstream->targets_.end(), target) !=
-        upstream->targets_.end())
+    if (std::ranges::contains(upstream->targets_, target))
       why = upstream->run_admin_command(step, words[0], target, weighing ? words[2] : "");
   return why;
 }

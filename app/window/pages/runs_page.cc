@@ -414,7 +414,7 @@ void RunsPage::begin_edit(const library::RunEntry& run, RunColumn column) {
 void RunsPage::delete_runs(std::vector<std::string> paths, ActionQueue& actions) {
   for (const auto& path : paths) checked_.erase(path);
   // Move the highlight to a neighbor, so that Delete can be pressed again.
-  if (std::find(paths.begin(), paths.end(), current_) != paths.end()) current_.clear();
+  if (std::ranges::contains(paths, current_)) current_.clear();
   deleted_ = paths;
   deleted_at_ = ui().clock;
   actions.enqueue(DeleteRuns{std::move(paths)});

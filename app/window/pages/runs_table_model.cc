@@ -77,7 +77,7 @@ std::vector<std::size_t> filter_and_sort_runs(const std::vector<RunEntry>& runs,
       haystack = strings::to_lower(haystack);
     }
     if (std::all_of(terms.begin(), terms.end(),
-                    [&](const auto& word) { return haystack.find(word) != std::string::npos; }))
+                    [&](const auto& word) { return haystack.contains(word); }))
       found.push_back(sort_key(runs[i], i, sort));
   }
   std::stable_sort(found.begin(), found.end(), [&](const SortKey& a, const SortKey& b) {

@@ -160,8 +160,7 @@ void ExportDialog::draw_form() {
   if (const std::string notice = exports::size_notice(*format_, events); !notice.empty())
     paragraph(notice, theme().warn);
   gap(6);
-  const bool bad_name =
-      name_.empty() || name_.find('/') != std::string::npos || name_ == "." || name_ == "..";
+  const bool bad_name = name_.empty() || name_.contains('/') || name_ == "." || name_ == "..";
   muted_text("Folder");
   text_field("export folder", folder_, "/home/you/Documents",
              ImGui::GetContentRegionAvail().x - px(89));

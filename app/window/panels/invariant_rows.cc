@@ -25,7 +25,7 @@ std::vector<InvariantRow> rows_of_kinds(const RunView& view) {
           "Their invariants have held after every step. What clients see is checked separately.";
     }
     ++it->nodes;
-    if (it->groups.find(info.group) == std::string::npos)
+    if (!it->groups.contains(info.group))
       it->groups += (it->groups.empty() ? "" : ", ") + info.group;
   }
   for (InvariantRow& row : rows)

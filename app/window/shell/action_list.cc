@@ -347,8 +347,7 @@ std::optional<UiAction> pressed_action(const RunView* view, Page place, float sc
   const KeyChord chord =
       asked ? KeyChord{kSlash, false, true} : KeyChord{pressed, io.KeyCtrl, io.KeyShift, io.KeyAlt};
   for (const auto& action : available_actions(view, place, scale))
-    if (std::find(action.keys.begin(), action.keys.end(), chord) != action.keys.end())
-      return action.action;
+    if (std::ranges::contains(action.keys, chord)) return action.action;
   return {};
 }
 

@@ -298,8 +298,7 @@ std::string draw_blocks(const std::vector<Block>& blocks, float line, Color colo
     const int id = static_cast<int>(&piece - prose.pieces.data());
     if (const std::string command = code && commands ? canonical_command_text(piece.to) : "";
         !command.empty())
-      if (command_button(piece, place, font, id,
-                         std::find(given.begin(), given.end(), command) != given.end()))
+      if (command_button(piece, place, font, id, std::ranges::contains(given, command)))
         clicked = piece.to;
     if (!code && piece.to.starts_with(kTerm)) draw_glossary_term(list, piece, place, font, id);
     if (piece.style != Style::link) continue;

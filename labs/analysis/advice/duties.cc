@@ -39,7 +39,7 @@ std::string key_pattern(const handlers::Action& action) {
 bool discards_value(const handlers::Action& action) {
   if (action.operation == name_of(core::Function::del)) return true;
   return action.operation == name_of(core::Function::put) && action.arguments.size() > 1 &&
-         action.arguments[1].find('{') == std::string::npos;
+         !action.arguments[1].contains('{');
 }
 
 // A condition that holds only once for a key ends the handler early, and successfully.

@@ -63,7 +63,7 @@ Candidate make_candidate(const toml::table& selection, const toml::table& branch
   for (const std::string& name : texts_at(architecture, "includes"))
     add_with_options(read_design_file(name + ".toml"), needs, candidate, blueprint);
   add_with_options(architecture, needs, candidate, blueprint);
-  if (shards_for(blueprint, needs) > 1 && blueprint.system.find("$shards") != std::string::npos) {
+  if (shards_for(blueprint, needs) > 1 && blueprint.system.contains("$shards")) {
     add_part(*selection["sharded"].as_table(), candidate, blueprint);
     candidate.title += ", sharded";
   }

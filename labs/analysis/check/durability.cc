@@ -68,8 +68,7 @@ class KeyWrites {
     const std::string all = " " + read.result.value_or("") + " ";
     for (const Write& write : increments_)
       if (write.function != Function::add && write.call > overwritten_ && write.end <= due &&
-          all.find(write.function == Function::insert ? " " + write.value + " " : write.value) ==
-              std::string::npos)
+          !all.contains(write.function == Function::insert ? " " + write.value + " " : write.value))
         missed.push_back(write.index);
   }
 

@@ -419,7 +419,7 @@ std::optional<Model> find_model(const History& history) {
   for (const Model model : {Model::kv, Model::reg, Model::cas_register, Model::mutex}) {
     const auto& functions = supported_functions(model);
     const auto its = [&](const Operation& o) {
-      return std::find(functions.begin(), functions.end(), o.function) != functions.end();
+      return std::ranges::contains(functions, o.function);
     };
     if (std::all_of(history.operations().begin(), history.operations().end(), its)) return model;
   }

@@ -187,8 +187,7 @@ class WriteOrderGraph {
                         const std::vector<std::uint32_t>& observed, std::uint32_t first,
                         std::uint32_t second) {
     for (const std::uint32_t w : older) {
-      if (w == Access::kInitial || std::find(observed.begin(), observed.end(), w) != observed.end())
-        continue;
+      if (w == Access::kInitial || std::ranges::contains(observed, w)) continue;
       if (sessions_.accesses[second].seen_run != Access::kNoRun) {
         order_before_append_run(w, first, second);
         continue;
@@ -211,7 +210,7 @@ class WriteOrderGraph {
     const Access &a = sessions_.accesses[from], &b = sessions_.accesses[to];
     if (in_same_append_run(from, to)) return a.rank < b.rank;
     if (!a.version.empty() && !b.version.empty()) return version_precedes(a.version, b.version);
-    if (std::find(b.seen.begin(), b.seen.end(), from) != b.seen.end()) return true;
+    if (std::ranges::contains(b.seen, from)) return true;
     return !is_append_key() && a.version.empty() && b.version.empty() && a.session == b.session &&
            a.place < b.place;
   }

@@ -88,9 +88,7 @@ class KeyOperationPruner {
     // An appended value comes from many writes, and anything may have preceded its last reset.
     return started_over_ ||
            (!absent && std::any_of(removed_appends_.begin(), removed_appends_.end(),
-                                   [&](const std::string& part) {
-                                     return value->find(part) != std::string::npos;
-                                   }));
+                                   [&](const std::string& part) { return value->contains(part); }));
   }
 
   const History& whole_;

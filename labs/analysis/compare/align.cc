@@ -16,8 +16,7 @@ std::string leader_filter(const record::Recording& run) {
   for (const auto& node : run.header().nodes) {
     const world::Kind* const kind = catalog::find_kind(node.kind);
     if (kind == nullptr || kind->leading_role.empty()) continue;
-    if (std::find(roles.begin(), roles.end(), kind->leading_role) == roles.end())
-      roles.push_back(kind->leading_role);
+    if (!std::ranges::contains(roles, kind->leading_role)) roles.push_back(kind->leading_role);
   }
   std::string filter;
   for (const auto role : roles)

@@ -52,14 +52,12 @@ bool FaultInjector::step(core::Rng& rng, core::Duration end) {
 }
 
 void FaultInjector::on_name(record::NameId id, std::string_view name) {
-  if (std::find(draw_.roles.begin(), draw_.roles.end(), name) != draw_.roles.end() &&
-      std::find(roles_.begin(), roles_.end(), id) == roles_.end())
+  if (std::ranges::contains(draw_.roles, name) && !std::ranges::contains(roles_, id))
     roles_.push_back(id);
 }
 
 void FaultInjector::on_event(const record::Event& e, core::BytesView) {
-  if (e.kind != EventKind::show || std::find(roles_.begin(), roles_.end(), e.type) == roles_.end())
-    return;
+  if (e.kind != EventKind::show || !std::ranges::contains(roles_, e.type)) return;
   double& epoch = epochs_[e.type];
   if (e.value <= epoch) return;
   epoch = e.value;

@@ -46,8 +46,7 @@ class FuzzObserver : public record::Listener {
   }
 
   void on_name(record::NameId id, std::string_view name) override {
-    if (std::find(draw_.unserved.begin(), draw_.unserved.end(), name) != draw_.unserved.end())
-      roles_.push_back(id);
+    if (std::ranges::contains(draw_.unserved, name)) roles_.push_back(id);
     if (std::ranges::count(names(core::Weakness{}), name) > 0) hazard_names_[id] = name;
   }
   void on_event(const record::Event& e, core::BytesView body) override {
@@ -68,8 +67,7 @@ class FuzzObserver : public record::Listener {
     if (e.kind == EventKind::invoke)
       begin(e.at, with_initial_values(core::decode<core::Invocation>(body)));
     if (e.kind == EventKind::complete) on_completion(e.at, core::decode<core::Completion>(body));
-    if (e.kind == EventKind::show)
-      unserved_[e.node] = std::find(roles_.begin(), roles_.end(), e.type) != roles_.end();
+    if (e.kind == EventKind::show) unserved_[e.node] = std::ranges::contains(roles_, e.type);
   }
 
  private:
@@ -370,7 +368,7 @@ class Shrinker {
       auto& groups = candidate.draw.system.groups;
       // A group that others call is part of the system under test.
       const bool called = std::any_of(groups.begin(), groups.end(), [&](const auto& group) {
-        return std::find(group.to.begin(), group.to.end(), groups[i].name) != group.to.end();
+        return std::ranges::contains(group.to, groups[i].name);
       });
       if (groups.size() > 2 && !called) {
         remove_group(candidate.draw.system, i);

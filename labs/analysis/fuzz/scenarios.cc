@@ -64,8 +64,7 @@ std::vector<check::Scenario::Fault> common_faults(core::Duration pace) {
 
 std::vector<check::Scenario::Fault> faults_not_targeting_leader(core::Duration pace) {
   auto faults = common_faults(pace);
-  std::erase_if(
-      faults, [](const auto& fault) { return fault.command.find("leader") != std::string::npos; });
+  std::erase_if(faults, [](const auto& fault) { return fault.command.contains("leader"); });
   return faults;
 }
 
@@ -175,9 +174,7 @@ std::vector<std::string> own_flaws_of(std::initializer_list<const char*> kinds,
                                       const char* others) {
   const auto of_others = flaws_of({others});
   auto flaws = flaws_of(kinds);
-  std::erase_if(flaws, [&](const auto& flaw) {
-    return std::find(of_others.begin(), of_others.end(), flaw) != of_others.end();
-  });
+  std::erase_if(flaws, [&](const auto& flaw) { return std::ranges::contains(of_others, flaw); });
   return flaws;
 }
 

@@ -134,8 +134,7 @@ PollOrigin origin_of_poll(const timeline::Timeline& line, std::size_t begin, std
       if (value.empty() || !contains_value(body, value)) continue;
       const auto asked = decode_or_default<core::Invocation>(body);
       const auto sent = strings::split_nonempty<std::string>(asked.value, ' ');
-      if (asked.function == core::Function::send &&
-          std::find(sent.begin(), sent.end(), value) != sent.end())
+      if (asked.function == core::Function::send && std::ranges::contains(sent, value))
         origin = {row - 1, value};
     }
   });

@@ -44,7 +44,7 @@ Tile value_tile(const Row& row, const std::string& key, const Copies& copies,
   const auto copy = copies.find(row.node);
   if (copy == copies.end()) return {.tooltip = row.name + " has no copy of " + key + "."};
   const std::string& value = copy->second;
-  const bool has_siblings = value.find(core::kBetweenSiblings) != std::string::npos;
+  const bool has_siblings = value.contains(core::kBetweenSiblings);
   return {.text = has_siblings ? "siblings" : value,
           .tone = value != prevailing || has_siblings ? Tone::pending : Tone::plain,
           .caption = value != prevailing ? "differs"

@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t kMaxByDefault = 4;
 
 void add_unique(std::vector<std::string>& names, const std::string& name) {
-  if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
+  if (!std::ranges::contains(names, name)) names.push_back(name);
 }
 
 }  // namespace

@@ -214,7 +214,7 @@ class FilterParser {
 
   FilterNode parse_key_value(const Token& token, const std::string& key, const std::string& value) {
     const std::vector<std::string> keys{"node", "from", "to", "kind", "type"};
-    if (std::find(keys.begin(), keys.end(), key) == keys.end()) {
+    if (!std::ranges::contains(keys, key)) {
       const std::string near = core::closest_match(key, keys);
       throw_parse_error(token.at, key.size() + 1,
                         "there is no `" + core::abbreviate(key) + ":`" +

@@ -313,15 +313,14 @@ Command parse_composite_fault(TokenReader& tokens, FaultPattern pattern) {
   };
   while (take_pair("for", composite.length) || take_pair("every", composite.every)) {}
   for (const std::string_view name : {"for", "every"})
-    if (std::find(arguments.begin(), arguments.end(), name) != arguments.end())
+    if (std::ranges::contains(arguments, name))
       tokens.throw_syntax_error("`" + std::string(name) +
                                 "` must appear once, at the end, with a time such as 5s");
   if (composite.every != core::Duration{} && pattern != FaultPattern::flap &&
       pattern != FaultPattern::strobe_skews)
     tokens.throw_syntax_error("`every` is not allowed here");
   for (const std::string_view sign : {"|", "->", "<->"})
-    if (std::find(arguments.begin(), arguments.end(), sign) != arguments.end() &&
-        (sign != "|" || pattern != FaultPattern::flap))
+    if (std::ranges::contains(arguments, sign) && (sign != "|" || pattern != FaultPattern::flap))
       tokens.throw_syntax_error("`" + std::string(sign) + "` is not allowed here");
   if (pattern == FaultPattern::flap) {
     if (composite.every == core::Duration{}) tokens.throw_syntax_error("expected `every 500ms`");
@@ -406,8 +405,7 @@ std::string_view text_after_words(std::string_view line, std::size_t word_count)
   for (; word_count > 0; --word_count) {
     skip_blanks();
     bool quoted = false;
-    for (; !line.empty() && (quoted || kBlanks.find(line.front()) == std::string_view::npos);
-         line.remove_prefix(1))
+    for (; !line.empty() && (quoted || !kBlanks.contains(line.front())); line.remove_prefix(1))
       if (line.front() == '"') quoted = !quoted;
   }
   skip_blanks();

@@ -107,7 +107,7 @@ void CommandExecutor::require_disjoint(const std::vector<NodeIds>& sides) const 
   std::vector<core::NodeId> used;
   for (const auto& side : sides)
     for (const auto id : side) {
-      if (std::find(used.begin(), used.end(), id) != used.end())
+      if (std::ranges::contains(used, id))
         throw BadCommand("`" + text_ + "`: " + world_.infos_[id - 1].name + " is on both sides");
       used.push_back(id);
     }
@@ -438,7 +438,7 @@ void CommandExecutor::operator()(const ManualDelivery& c) {
   std::uint64_t left = c.count == 0 ? ~std::uint64_t{0} : c.count;
   const auto meant = [&](const Packet& packet) {
     const auto has = [](const NodeIds& ids, core::NodeId id) {
-      return std::find(ids.begin(), ids.end(), id) != ids.end();
+      return std::ranges::contains(ids, id);
     };
     return sides.empty() || (has(sides[0], packet.from) && has(sides[1], packet.to));
   };
@@ -470,7 +470,7 @@ void CommandExecutor::operator()(const FireTimer& c) {
     for (const ArmedTimer& timer : world_.slot(id).timers.sorted()) {
       const std::string name = world_.names_.lookup(world_.labels_[timer.id.kind].word);
       if (name == c.timer) meant.emplace_back(id, world_.slot(id).timers.find(timer.id));
-      if (std::find(set.begin(), set.end(), name) == set.end()) set.push_back(name);
+      if (!std::ranges::contains(set, name)) set.push_back(name);
     }
   if (meant.empty()) {
     const std::string text = strings::join(set, ", ");

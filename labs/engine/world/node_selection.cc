@@ -155,7 +155,7 @@ std::vector<std::vector<core::NodeId>> resolve_selectors(const Candidates& candi
     }
   std::vector<std::vector<core::NodeId>> result;
   for (std::size_t i = 0; i < groups.size(); ++i) {
-    const bool has_rest = std::find(groups[i].begin(), groups[i].end(), "rest") != groups[i].end();
+    const bool has_rest = std::ranges::contains(groups[i], "rest");
     if (has_rest)
       for (const auto& candidate : candidates)
         if (named.count(candidate.info->id) == 0 && families.count(candidate.info->group) != 0)

@@ -24,8 +24,7 @@ using Requests = std::vector<Kind::Request>;
 
 const Kind::Request* first_unhandled_request(const Kind& kind, const Requests& requests) {
   const auto missing = std::find_if(requests.begin(), requests.end(), [&](const auto& item) {
-    return std::find(kind.understands.begin(), kind.understands.end(), item.type) ==
-           kind.understands.end();
+    return !std::ranges::contains(kind.understands, item.type);
   });
   return missing == requests.end() ? nullptr : &*missing;
 }

@@ -139,8 +139,7 @@ RequestHandler make_metrics_handler(Gateway& gateway) {
     if (path == "/")
       return say({200, "The metrics of this run are at /metrics, for Prometheus.\n"});
     const std::string* accepted = request.header("accept");
-    const bool open =
-        accepted != nullptr && accepted->find("application/openmetrics-text") != std::string::npos;
+    const bool open = accepted != nullptr && accepted->contains("application/openmetrics-text");
     say(pages->page(open ? MetricFormat::openmetrics : MetricFormat::prometheus));
   };
 }

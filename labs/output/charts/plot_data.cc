@@ -234,9 +234,7 @@ PlotData empty_metric_plot(const PlotSpec& spec, const MetricInfo& info, Duratio
 bool is_hidden(const PlotLine& line, const std::vector<PlotSource>& sources,
                const std::vector<std::string>& hidden) {
   if (hidden.empty()) return false;
-  const auto has = [&](const std::string& name) {
-    return std::find(hidden.begin(), hidden.end(), name) != hidden.end();
-  };
+  const auto has = [&](const std::string& name) { return std::ranges::contains(hidden, name); };
   return has(line.name) || has(hidden_run_key(sources[line.source].name));
 }
 

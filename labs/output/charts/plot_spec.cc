@@ -151,8 +151,7 @@ std::vector<MetricInfo> metrics_of(const timeline::Timeline& line) {
         known != nullptr && entry(name).help.empty())
       declare({&known, 1}, series->node);  // Such as the attacker's.
     MetricInfo& info = entry(name);
-    if (std::find(info.nodes.begin(), info.nodes.end(), series->node) == info.nodes.end())
-      info.nodes.push_back(series->node);
+    if (!std::ranges::contains(info.nodes, series->node)) info.nodes.push_back(series->node);
   }
   return metrics;
 }

@@ -312,7 +312,7 @@ class ReportPage {
     else if (promised.empty()) put_paragraph("The lab names no guarantees to clients.");
     auto others = check::applicable_promises(report_.history);
     std::erase_if(others, [&](const check::Promise promise) {
-      return std::find(promised.begin(), promised.end(), promise) != promised.end();
+      return std::ranges::contains(promised, promise);
     });
     put_verdict_table(
         promised.empty() ? "What clients could rely on" : "What else clients could rely on", others,

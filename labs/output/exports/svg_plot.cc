@@ -216,7 +216,7 @@ std::vector<charts::PlotSpec> parse_plot_list(const std::string& names,
     const std::size_t comma = std::min(names.find(',', at), names.size());
     const std::string name = names.substr(at, comma - at);
     at = comma + 1;
-    if (std::find(valid_names.begin(), valid_names.end(), name) == valid_names.end()) {
+    if (!std::ranges::contains(valid_names, name)) {
       const std::string near = core::closest_match(name, valid_names);
       throw UnsupportedExport("this run has no metric `" + name + "`" +
                               (near.empty() ? "" : ", did you mean `" + near + "`?"));

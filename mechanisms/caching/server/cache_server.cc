@@ -2,6 +2,8 @@
 // cache_server_writes.cc.
 #include "mechanisms/caching/server/cache_server.h"
 
+#include <algorithm>
+
 #include "mechanisms/core/abbreviate.h"
 #include "mechanisms/core/check.h"
 #include "mechanisms/core/containers/sized_value.h"
@@ -253,7 +255,7 @@ void CacheServer::report_metrics(Step& step) {
 
 void CacheServer::note_recent_key(const std::string& key) {
   constexpr std::size_t kMaxKeys = 6;
-  if (std::find(recent_keys_.begin(), recent_keys_.end(), key) != recent_keys_.end()) return;
+  if (std::ranges::contains(recent_keys_, key)) return;
   if (recent_keys_.size() == kMaxKeys) recent_keys_.erase(recent_keys_.begin());
   recent_keys_.push_back(key);
 }

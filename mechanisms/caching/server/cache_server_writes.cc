@@ -1,4 +1,6 @@
 // How a cache handles writes: aside, through and back.
+#include <algorithm>
+
 #include "mechanisms/caching/server/cache_server.h"
 #include "mechanisms/serving/operations.h"
 
@@ -132,7 +134,7 @@ void CacheServer::on_written(Step& step, const UpstreamCall& errand, const Reply
     // A key that was only read is dropped too: the caller may have seen a write whose reply has not
     // arrived here yet.
     for (const std::string& key : keys_of(request)) {
-      const bool wrote = std::find(changed.begin(), changed.end(), key) != changed.end();
+      const bool wrote = std::ranges::contains(changed, key);
       const caching::Version version =
           wrote || request.function != Function::txn ? reply.version : 0;
       if (version == 0) mark_writes_stale(key);

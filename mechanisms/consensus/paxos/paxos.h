@@ -23,6 +23,7 @@
 // It makes progress while enough servers are up and connected and only one campaigns. Duelling
 // proposers can keep each other from ever leading (section 2.4); randomized timeouts break the tie.
 #pragma once
+#include <algorithm>
 #include <array>
 #include <map>
 #include <optional>
@@ -154,9 +155,7 @@ class Server {
 
  private:
   // server.cc
-  bool is_server(core::NodeId id) const {
-    return std::find(servers_.begin(), servers_.end(), id) != servers_.end();
-  }
+  bool is_server(core::NodeId id) const { return std::ranges::contains(servers_, id); }
   core::NodeId proposer_of(Ballot ballot) const {
     return servers_[(ballot % kGeneration - 1) % servers_.size()];
   }

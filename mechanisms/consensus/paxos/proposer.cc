@@ -1,4 +1,6 @@
 // How a server becomes the leader, and how it then proposes: sections 2.2, 2.4 and 3.
+#include <algorithm>
+
 #include "mechanisms/consensus/paxos/paxos.h"
 
 namespace paxos {
@@ -204,7 +206,7 @@ void Server::on_message(Step& step, core::NodeId from, const Accepted& m) {
   for (auto it = leader->open.lower_bound(m.first);
        it != leader->open.end() && it->first - m.first < m.count;) {
     auto& by = it->second;
-    if (std::find(by.begin(), by.end(), from) == by.end()) by.push_back(from);
+    if (!std::ranges::contains(by, from)) by.push_back(from);
     it = by.size() >= accept_quorum() ? leader->open.erase(it) : std::next(it);
   }
   mark_chosen(step, leader->open.empty() ? leader->last : leader->open.begin()->first - 1);
@@ -246,7 +248,7 @@ void Server::resend_proposals(Step& step) {
         .ballot = promised_, .round = leader.round, .chosen = chosen_, .first = 0, .commands = {}};
     for (const auto& [slot, by] : leader.open) {
       if (slot > leader.sent_before || m.commands.size() >= settings_.max_batch_entries) break;
-      if (std::find(by.begin(), by.end(), id) != by.end()) continue;
+      if (std::ranges::contains(by, id)) continue;
       if (m.first == 0) m.first = slot;
       if (slot != m.first + m.commands.size()) break;
       m.commands.push_back(log_.at(slot).command);

@@ -1,5 +1,7 @@
 #include "mechanisms/consensus/pbft/library.h"
 
+#include <algorithm>
+
 namespace pbft {
 
 void LibraryProtocol::begin(core::Step& step, Session& session) const {
@@ -37,7 +39,7 @@ Request LibraryProtocol::request(const Session& session) const {
 
 clients::ReplyAction LibraryProtocol::on_receive(core::Step&, core::NodeId from, const Reply& m,
                                                  Session& session) {
-  if (std::find(replicas_.begin(), replicas_.end(), from) == replicas_.end()) return {};
+  if (!std::ranges::contains(replicas_, from)) return {};
   session.own.answers[from] = m;
   std::size_t equal = 0;
   View view = m.view;

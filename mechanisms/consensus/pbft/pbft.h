@@ -138,9 +138,7 @@ class Replica {
   std::size_t quorum_size() const;
   core::NodeId primary_of(View view) const { return replicas_[view % replicas_.size()]; }
   bool is_primary() const { return !changing_ && primary_of(view_) == id_; }
-  bool is_replica(core::NodeId id) const {
-    return std::find(replicas_.begin(), replicas_.end(), id) != replicas_.end();
-  }
+  bool is_replica(core::NodeId id) const { return std::ranges::contains(replicas_, id); }
   bool is_checkpoint_proven(const StateDigest& state, const std::vector<Signature>& proof) const;
   void track_request(Step& step, const Request& request);
   void execute_committed(Step& step);

@@ -1,5 +1,7 @@
 // Membership changes: joint consensus (section 6), and single-server changes (thesis, chapter 4).
 // New servers catch up before they vote (thesis, section 4.2.1).
+#include <algorithm>
+
 #include "mechanisms/consensus/raft/raft.h"
 
 namespace raft {
@@ -17,9 +19,8 @@ void Server::track_members() {
   std::vector<core::NodeId> wanted = log_.config().all_voters();
   if (leader.change)
     wanted.insert(wanted.end(), leader.change->learners.begin(), leader.change->learners.end());
-  std::erase_if(leader.others, [&](const auto& other) {
-    return std::find(wanted.begin(), wanted.end(), other.first) == wanted.end();
-  });
+  std::erase_if(leader.others,
+                [&](const auto& other) { return !std::ranges::contains(wanted, other.first); });
   for (const core::NodeId id : wanted)
     if (id != id_ && leader.others.count(id) == 0) {
       Progress progress;
@@ -32,7 +33,7 @@ std::string Server::change_membership(Step& step, const std::vector<std::string>
   std::vector<core::NodeId> ids;
   for (std::size_t i = 1; i < tokens.size(); ++i) {
     const core::NodeId id = names_.find(tokens[i]);
-    if (std::find(servers_.begin(), servers_.end(), id) == servers_.end())
+    if (!std::ranges::contains(servers_, id))
       return "`" + tokens[i] + "` is not a server; the servers are " + format_ids(servers_);
     ids.push_back(id);
   }

@@ -20,9 +20,7 @@ void RangeDirectory::start(core::Time now) {
 }
 
 bool RangeDirectory::is_valid(const RangeReport& report) const {
-  const auto is_member = [&](core::NodeId node) {
-    return std::find(nodes_.begin(), nodes_.end(), node) != nodes_.end();
-  };
+  const auto is_member = [&](core::NodeId node) { return std::ranges::contains(nodes_, node); };
   return report.version > 0 && report.version < kLast && report.term < kLast && report.id < kLast &&
          !report.span.empty() && !report.nodes.empty() &&
          std::all_of(report.nodes.begin(), report.nodes.end(), is_member);

@@ -171,10 +171,8 @@ void Ranges<Replica>::move_copy(Step& step, const RangeOrder& order) {
   const AnyServer& server = copies_.find(order.range)->server();
   std::vector<core::NodeId> nodes = server.members();
   const auto from = std::find(nodes.begin(), nodes.end(), order.from);
-  const bool is_peer = std::find(peers_.begin(), peers_.end(), order.to) != peers_.end();
-  if (from == nodes.end() || !is_peer ||
-      std::find(nodes.begin(), nodes.end(), order.to) != nodes.end())
-    return;
+  const bool is_peer = std::ranges::contains(peers_, order.to);
+  if (from == nodes.end() || !is_peer || std::ranges::contains(nodes, order.to)) return;
   *from = order.to;
   std::string command_line = "change";
   for (const core::NodeId node : nodes) command_line += " " + names_.of(node);

@@ -45,8 +45,7 @@ Ranges<Replica>::Ranges(const core::Roster& roster, const RangeSettings& setting
   };
   for (const auto& shard : first_.shards) {
     const auto nodes = detail::nodes_of(shard);
-    if (std::find(nodes.begin(), nodes.end(), roster.self) != nodes.end() &&
-        records_.ranges.count(shard.id) == 0)
+    if (std::ranges::contains(nodes, roster.self) && records_.ranges.count(shard.id) == 0)
       put(shard.id);
   }
   for (const auto& [range, record] : records_.ranges)
@@ -123,9 +122,7 @@ void Ranges<Replica>::add_replica(Step& step, RangeId range, AnyServer::Durable 
 
 template <class Replica>
 void Ranges<Replica>::on_message(Step& step, core::NodeId from, const Invite& m) {
-  const auto is_peer = [&](core::NodeId node) {
-    return std::find(peers_.begin(), peers_.end(), node) != peers_.end();
-  };
+  const auto is_peer = [&](core::NodeId node) { return std::ranges::contains(peers_, node); };
   if (!is_peer(from) || !std::all_of(m.paxos.begin(), m.paxos.end(), is_peer)) return;
   if (copies_.find(m.range) != nullptr || directory_.was_merged(m.range)) return;
   add_replica(step, m.range, detail::make_invited_log(m, id_, records_));
@@ -136,7 +133,7 @@ void Ranges<Replica>::on_message(Step& step, core::NodeId from, const Invite& m)
 // know about the split yet, so they are invited.
 template <class Replica>
 void Ranges<Replica>::add_split_range(Step& step, RangeId from, const NewRange& made) {
-  if (std::find(made.nodes.begin(), made.nodes.end(), id_) == made.nodes.end()) return;
+  if (!std::ranges::contains(made.nodes, id_)) return;
   if (records_.was_dropped(made.id)) return;  // The range has since moved away.
   const Replica* const invited = copies_.find(made.id);
   if (invited != nullptr && invited->server().last() > 0) return;
@@ -186,7 +183,7 @@ void Ranges<Replica>::drop_stale_copies(Step& step) {
         step.now > server.last_leader_contact() +
                        std::max(2 * settings_.rebalance, core::Duration(std::chrono::seconds(1)));
     if (silent && it->second.report.config >= server.membership_index() &&
-        std::find(nodes.begin(), nodes.end(), id_) == nodes.end())
+        !std::ranges::contains(nodes, id_))
       drop_replica(step, range);
   }
 }

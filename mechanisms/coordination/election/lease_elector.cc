@@ -31,7 +31,7 @@ core::RoleInfo LeaseElector::role_info() const {
 }
 
 bool LeaseElector::is_peer(core::NodeId id) const {
-  return id != id_ && std::find(members_.begin(), members_.end(), id) != members_.end();
+  return id != id_ && std::ranges::contains(members_, id);
 }
 
 void LeaseElector::on_timer(Step& step, core::Timer<TimerKind> timer) {

@@ -28,7 +28,7 @@ void Elector::begin_round(Step& step, core::NodeId about, bool elected) {
 
 // Otherwise a message about a dead node would circulate forever.
 bool Elector::is_new_round(std::uint64_t round) {
-  if (std::find(rounds_.begin(), rounds_.end(), round) != rounds_.end()) return false;
+  if (std::ranges::contains(rounds_, round)) return false;
   if (rounds_.size() >= kRoundsKept) rounds_.erase(rounds_.begin());
   rounds_.push_back(round);
   return true;

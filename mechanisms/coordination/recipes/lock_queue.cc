@@ -26,7 +26,7 @@ QueueStatus queue_status(const std::string& own_node, const std::vector<std::str
   std::sort(before.begin(), before.end(),
             [](const auto& a, const auto& b) { return sequence_number(a) < sequence_number(b); });
   QueueStatus turn;
-  turn.there = std::find(queue.begin(), queue.end(), own_node) != queue.end();
+  turn.there = std::ranges::contains(queue, own_node);
   switch (recipe) {
     case Recipe::semaphore:
       turn.go = before.size() < places;

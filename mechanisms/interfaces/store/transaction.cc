@@ -83,8 +83,7 @@ std::string format_accesses(const std::vector<Access>& accesses) {
 std::vector<std::string> keys_of(const std::vector<Access>& accesses, bool written) {
   std::vector<std::string> keys;
   for (const Access& access : accesses)
-    if ((access.writes || !written) &&
-        std::find(keys.begin(), keys.end(), access.key) == keys.end())
+    if ((access.writes || !written) && !std::ranges::contains(keys, access.key))
       keys.push_back(access.key);
   return keys;
 }

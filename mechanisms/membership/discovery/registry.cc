@@ -1,5 +1,7 @@
 #include "mechanisms/membership/discovery/registry.h"
 
+#include <algorithm>
+
 namespace discovery {
 
 void Registry::on_timer(Step& step, core::Timer<TimerKind>) {
@@ -43,8 +45,7 @@ void Registry::refresh_instances(Step& step) {
     const core::Belief belief = belief_about(node);
     if (belief == core::Belief::alive) next.healthy.push_back(node);
     else if (rounds_ > 1) next.unlisted.push_back({node, belief});
-    const bool was_listed =
-        std::find(listing_.healthy.begin(), listing_.healthy.end(), node) != listing_.healthy.end();
+    const bool was_listed = std::ranges::contains(listing_.healthy, node);
     if (was_listed != (belief == core::Belief::alive))
       step.log((was_listed ? "removes " : "lists ") + roster_.names.of(node));
   }
@@ -126,8 +127,7 @@ std::string Registry::on_admin_command(Step& step, std::string_view line) {
     return "expected register NODE, deregister NODE or weigh REGION WEIGHT";
   const auto instances = roster_.servers();
   const core::NodeId node = roster_.names.find(tokens[1]);
-  if (std::find(instances.begin(), instances.end(), node) == instances.end())
-    return tokens[1] + " is not one of its instances";
+  if (!std::ranges::contains(instances, node)) return tokens[1] + " is not one of its instances";
   if (tokens[0] == "register") overrides_.deregistered.erase(node);
   else overrides_.deregistered.insert(node);
   step.persist(overrides_);

@@ -11,9 +11,8 @@ constexpr std::size_t kParcelBytes = 256u << 10;
 }  // namespace
 
 void Broadcast::set_neighbors(const std::vector<core::NodeId>& neighbors) {
-  std::erase_if(neighbors_, [&](const auto& entry) {
-    return std::find(neighbors.begin(), neighbors.end(), entry.first) == neighbors.end();
-  });
+  std::erase_if(neighbors_,
+                [&](const auto& entry) { return !std::ranges::contains(neighbors, entry.first); });
   for (const core::NodeId id : neighbors) {
     const auto [it, fresh] = neighbors_.try_emplace(id);
     for (std::size_t i = 0; fresh && i < values_.size(); ++i) it->second.owed.insert(i);

@@ -81,7 +81,7 @@ void Gossiper::start_rumor(Step& step, std::string text) {
 bool Gossiper::is_valid(const Rumor& rumor) const {
   const core::NodeId author = rumor.id.author;
   return rumor.id.number != 0 && rumor.text.size() <= kMaxWords &&
-         (author == id_ || std::find(others_.begin(), others_.end(), author) != others_.end());
+         (author == id_ || std::ranges::contains(others_, author));
 }
 
 bool Gossiper::learn_rumor(Step& step, const Rumor& rumor, core::NodeId from) {

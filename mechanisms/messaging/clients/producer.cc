@@ -92,7 +92,7 @@ void Producer::on_settings(Step& step, const Settings& settings) {
 std::string Producer::on_admin_command(Step& step, std::string_view command_line) {
   const auto tokens = core::split_words(std::string(command_line));
   if (tokens.size() != 3 || tokens[0] != "send") return "expected: send KEY VALUE";
-  if (tokens[2].find(' ') != std::string::npos) return "a value must not contain spaces";
+  if (tokens[2].contains(' ')) return "a value must not contain spaces";
   buffer_message(step, {.topic = kEventsTopic, .message = {.key = tokens[1], .value = tokens[2]}});
   return "";
 }

@@ -50,8 +50,7 @@ void Broker::on_message(Step& step, core::NodeId from, const Metadata& m) {
 }
 
 void Broker::apply_partition_state(Step& step, Partition partition, const PartitionState& state) {
-  if (std::find(state.replicas.begin(), state.replicas.end(), roster_.self) == state.replicas.end())
-    return;
+  if (!std::ranges::contains(state.replicas, roster_.self)) return;
   if (find(partition) == nullptr) {
     if (partition == kOffsets)
       offsets_.add(step, 0, {roster_, offsets_log_settings(settings_.log), {}});

@@ -52,7 +52,7 @@ struct PartitionState {
   FIELDS(PartitionState, version, epoch, leader, unclean, replicas, in_sync)
 };
 inline bool contains_node(const std::vector<core::NodeId>& nodes, core::NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+  return std::ranges::contains(nodes, node);
 }
 // No broker knows both how long every partition is and how far the groups have read, so the
 // controller's heartbeats pass each one's share around. Only metrics and pictures use it.

@@ -23,8 +23,7 @@ using partitioning::Store, partitioning::Table;
 // For nodes and shards that a message names: the receiver will send to these nodes. Both throw
 // Malformed.
 inline void validate_node_ids(const std::vector<core::NodeId>& nodes) {
-  if (std::find(nodes.begin(), nodes.end(), core::kNobody) != nodes.end())
-    core::throw_malformed("a shard on node 0");
+  if (std::ranges::contains(nodes, core::kNobody)) core::throw_malformed("a shard on node 0");
 }
 inline void validate_node_ids(const Shard& shard) {
   if (shard.owner == core::kNobody) core::throw_malformed("a shard without an owner");

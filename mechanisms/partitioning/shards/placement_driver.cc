@@ -159,7 +159,7 @@ void PlacementDriver::send_orders(Step& step, const std::vector<AddressedOrder>&
 
 core::NodeId PlacementDriver::find_server(std::string_view name) const {
   const core::NodeId node = names_.find(name);
-  return std::find(servers_.begin(), servers_.end(), node) == servers_.end() ? core::kNobody : node;
+  return !std::ranges::contains(servers_, node) ? core::kNobody : node;
 }
 
 std::string PlacementDriver::set_replicas(core::Time now, ShardId shard, std::string_view list,

@@ -8,7 +8,7 @@ namespace sharding {
 namespace {
 
 bool has_copy(const Shard& shard, core::NodeId node) {
-  return std::find(shard.replicas.begin(), shard.replicas.end(), node) != shard.replicas.end();
+  return std::ranges::contains(shard.replicas, node);
 }
 
 // Both describe the same shard with the same range, whoever owns it.

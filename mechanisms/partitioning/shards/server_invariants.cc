@@ -44,8 +44,7 @@ std::string ServerInvariants::after(std::span<const Server* const> servers, std:
   if (!changed) return "";
   if (const auto why = check_owners(servers); !why.empty()) return why;
   for (const Shard& shard : last.owned)
-    if (std::find(before.owned.begin(), before.owned.end(), shard) == before.owned.end() ||
-        !before.up)
+    if (!std::ranges::contains(before.owned, shard) || !before.up)
       if (const auto why = check_no_lost_writes(*node, shard); !why.empty()) return why;
   return "";
 }

@@ -100,7 +100,7 @@ struct OfferBatch {  // A batch of unanswered offers.
 };
 
 inline bool contains_node(const std::vector<core::NodeId>& nodes, core::NodeId node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
+  return std::ranges::contains(nodes, node);
 }
 
 }  // namespace leaderless

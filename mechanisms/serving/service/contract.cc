@@ -107,7 +107,7 @@ class GuaranteeRules {
       const auto inherited = counts(*action) ? inherit(action->call, property) : std::nullopt;
       if (!inherited) continue;
       if (!result || (result->holds && !inherited->holds)) result = inherited;
-      else if (result->holds && result->reason.find(inherited->reason) == std::string::npos)
+      else if (result->holds && !result->reason.contains(inherited->reason))
         result->reason += "; " + inherited->reason;  // It holds only because all of them do.
     }
     return result;
@@ -178,7 +178,7 @@ bool only_reads(const Plan& plan, const PlannedCall& call, const core::GroupCont
 bool depends_only_on_key(const PlannedAction& action, const core::GroupContext& group) {
   const std::string text = handlers::format_action(action.source);
   for (const char* placeholder : {"{id}", "{value}", "{user}", "{tenant}"})
-    if (text.find(placeholder) != std::string::npos) return false;
+    if (text.contains(placeholder)) return false;
   const PlannedCall& call = action.call;
   if (call.function == Function::call)
     return group.connections[*call.connection].offer.is_cacheable(call.endpoint);

@@ -157,7 +157,7 @@ class Planner {
     }
     if (call.function == Function::send) {
       if (arguments.empty() || !handlers::parse_trigger(source.group + "." + arguments[0]) ||
-          arguments[0].find('.') != std::string::npos)
+          arguments[0].contains('.'))
         return "`publish` needs the name of a topic, in letters and digits";
       call.endpoint = arguments[0];
       arguments = arguments.subspan(1);

@@ -118,8 +118,7 @@ void Board::on_message(Step& step, core::NodeId from, const PostCounts& m) {
 }
 
 void Board::on_message(Step& step, core::NodeId, const Post& m) {
-  if (std::find(peers_.begin(), peers_.end(), m.id.author) == peers_.end() || m.id.number == 0)
-    return;
+  if (!std::ranges::contains(peers_, m.id.author) || m.id.number == 0) return;
   if (is_deleted(m.id) || posts_.contains(m.id) || waiting_.contains(m.id)) return;  // A duplicate.
   if (waiting_.size() >= kMaxWaiting && !may_show(m)) return;
   waiting_.emplace(m.id, PendingPost{m, step.now});

@@ -97,8 +97,7 @@ std::uint64_t Zipf::draw(core::Rng& rng) const {
 std::string KeySettings::conflict() const {
   std::uint64_t first = 0, last = 0;
   const bool numbered = parse_key_range(hot, first, last);
-  if (!numbered && hot.find("..") != std::string::npos)
-    return "`hot` takes a key, or a range such as k10..k19";
+  if (!numbered && hot.contains("..")) return "`hot` takes a key, or a range such as k10..k19";
   if (numbered && last >= count) return "the range of hot keys extends past the last key";
   return {};
 }

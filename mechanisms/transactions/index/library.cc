@@ -8,7 +8,7 @@ using core::Function;
 
 // In an index entry, a slash separates the value from the key.
 std::string LibraryProtocol::refusal(const interfaces::Call& call) {
-  return call.function == Function::put && call.value.find('/') != std::string::npos
+  return call.function == Function::put && call.value.contains('/')
              ? "cannot index a value that contains `/`"
              : "";
 }

@@ -39,7 +39,7 @@ void IndexedVersionStore::write(const std::string& key, Version version) {
   VersionStore::write(key, std::move(version));
   if (keys().size() > known) index_.insert(key);
   constexpr std::size_t kRecent = 6;
-  if (std::find(recent_.begin(), recent_.end(), key) != recent_.end()) return;
+  if (std::ranges::contains(recent_, key)) return;
   if (recent_.size() == kRecent) recent_.erase(recent_.begin());
   recent_.push_back(key);
 }

@@ -269,8 +269,7 @@ void Service::handle(Step& step, core::NodeId from, const HandOver& m) {
                          (it != state_.led.end() && it->second.progress.handovers >= p.handovers);
   // A lying node may name a service or client that does not exist. Sending there would crash this
   // node after every restart.
-  const bool to_peer =
-      std::find(roster_.peers.begin(), roster_.peers.end(), p.first) != roster_.peers.end();
+  const bool to_peer = std::ranges::contains(roster_.peers, p.first);
   const bool asked_here = it != state_.led.end() && it->second.progress.client == p.client;
   if (!is_sound(p) || !to_peer || (p.first == roster_.self && !asked_here && !duplicate)) return;
   step.send(from, TakenOver{.id = p.id, .handovers = p.handovers});

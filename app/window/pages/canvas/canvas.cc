@@ -90,7 +90,7 @@ void SystemCanvas::edit_running_system(const RunView& run, core::NodeId selected
   const std::string origin = origin_of(run);
   if (std::exchange(lab_of_run_, origin) != origin) {
     const auto source_lab = std::find_if(labs.begin(), labs.end(), [&](const guide::Lab& lab) {
-      return lab.text == run.lab.text && lab.name.find('/') != std::string::npos &&
+      return lab.text == run.lab.text && lab.name.contains('/') &&
              (lab.steps.empty() || lab.family == kOwnFamily);
     });
     const std::string title =
@@ -271,8 +271,7 @@ void SystemCanvas::save_as_lab(ActionQueue& actions) {
   try {
     if (!save) throw std::runtime_error("no folder is available to save it in");
     // A new title means a new lab, and a file with steps is never replaced by one without them.
-    const bool loses_steps =
-        would_drop_lab_steps(draft) && draft.saved.text.find("\n## ") != std::string::npos;
+    const bool loses_steps = would_drop_lab_steps(draft) && draft.saved.text.contains("\n## ");
     const std::string text = lab_text(draft);
     const std::string path =
         save(text, draft.saved.title != draft.title || loses_steps ? SavedLab{} : draft.saved);

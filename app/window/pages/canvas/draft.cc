@@ -65,7 +65,7 @@ std::string lab_block_text(const Draft& draft, const std::vector<std::string>& o
   for (const std::string& line : old) {
     const std::string key = to_single_line(line.substr(0, line.find('=')));
     if (key == "family" || key == "number" || key == "seed") continue;
-    if (key == "summary" && line.find(kOwnSummary) != std::string::npos) continue;
+    if (key == "summary" && line.contains(kOwnSummary)) continue;
     other_lines += line + "\n";
     summary = summary || key == "summary";
   }
@@ -248,7 +248,7 @@ void change_kind(Draft& draft, std::size_t which, const world::Kind& kind) {
 
 bool is_connected(const world::System& system, std::size_t from, std::size_t to) {
   const auto& targets = system.groups[from].to;
-  return std::find(targets.begin(), targets.end(), system.groups[to].name) != targets.end();
+  return std::ranges::contains(targets, system.groups[to].name);
 }
 
 void connect(Draft& draft, std::size_t from, std::size_t to) {

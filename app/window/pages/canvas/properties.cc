@@ -42,7 +42,7 @@ std::vector<const guide::Lab*> labs_using_kind(const world::Kind& kind,
                                                const std::vector<guide::Lab>& labs) {
   std::vector<const guide::Lab*> found;
   for (const auto& lab : labs)
-    if (lab.name.find('/') == std::string::npos &&
+    if (!lab.name.contains('/') &&
         std::any_of(lab.system.groups.begin(), lab.system.groups.end(),
                     [&](const auto& group) { return group.kind->name == kind.name; }))
       found.push_back(&lab);

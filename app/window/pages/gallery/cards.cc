@@ -11,7 +11,7 @@ LabCards lab_cards(const std::vector<guide::Lab>& labs, const ProgressByLab& pro
   for (const guide::Lab& lab : labs) {
     LabCard& card = cards.emplace_back();
     card.lab = &lab;
-    card.own = lab.name.find('/') != std::string::npos;
+    card.own = lab.name.contains('/');
     card.first = newcomer && &lab == &labs.front();
     const auto it = progress.find(lab.name);
     if (it == progress.end()) continue;

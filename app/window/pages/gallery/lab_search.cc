@@ -64,7 +64,7 @@ std::vector<std::string> search_terms(std::string query) {
   for (const std::string_view word : strings::split_nonempty(lower, ' ')) {
     const std::string term = '"' + std::string(word) + "\"*";
     all.push_back(term);
-    if (std::ranges::find(kFillers, word) == kFillers.end()) meant.push_back(term);
+    if (!std::ranges::contains(kFillers, word)) meant.push_back(term);
   }
   return meant.empty() ? all : meant;
 }

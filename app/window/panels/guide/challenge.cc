@@ -49,8 +49,7 @@ std::string describe_permissions(const std::vector<std::string>& rules, const st
   std::vector<std::string> settings, commands;
   for (const std::string& rule : rules) {
     if (rule == "set") settings.emplace_back("settings");
-    else if (!rule.starts_with("set ") || rule.find('=') != std::string::npos)
-      commands.push_back('"' + rule + '"');
+    else if (!rule.starts_with("set ") || rule.contains('=')) commands.push_back('"' + rule + '"');
     else if (rule.ends_with('.')) settings.push_back("the " + rule.substr(4, rule.size() - 5));
     else settings.push_back(rule.substr(4));
   }

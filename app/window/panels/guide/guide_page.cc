@@ -104,7 +104,7 @@ std::string find_flaw_command(const guide::LabStep& step) {
   for (std::size_t at = text.find("`set "); at != std::string::npos;
        at = text.find("`set ", at + 1)) {
     const std::string command = text.substr(at + 1, text.find('`', at + 1) - at - 1);
-    if (command.find(".flaw.") != std::string::npos && command.ends_with("=on")) return command;
+    if (command.contains(".flaw.") && command.ends_with("=on")) return command;
   }
   return {};
 }
@@ -231,8 +231,7 @@ SpoilerMask make_spoiler_mask(const guide::Lab& lab, const GuideStatus& status,
   for (const auto& ask : step.asks) shown += ask.question;
   SpoilerMask veil{true, {}};
   const auto hide = [&](const std::string& name) {
-    if (!name.empty() && shown.find("`" + name + "`") == std::string::npos)
-      veil.metrics.insert(name);
+    if (!name.empty() && !shown.contains("`" + name + "`")) veil.metrics.insert(name);
   };
   for (const auto& condition : step.until) {
     hide(condition.left.what);

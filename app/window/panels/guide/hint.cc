@@ -13,7 +13,7 @@ constexpr std::size_t kMaxPlaces = 3;  // A hint has to fit below the task.
 
 // `S1`, `the leader`, `one of the nodes`
 std::string describe_target(const world::NodeSelector& who) {
-  if (who.size() != 1 || who[0] == "all" || who[0].find("..") != std::string::npos) return "a node";
+  if (who.size() != 1 || who[0] == "all" || who[0].contains("..")) return "a node";
   const std::string& word = who[0];
   if (word[0] >= '0' && word[0] <= '9') return "node " + word;
   if (word[0] < 'a' || word[0] > 'z') return word;
@@ -49,7 +49,7 @@ std::string settings_hint(const world::SetCommand& set, const guide::Direction& 
     const std::string rest = name.substr(world::kConnectionSettings.size());
     place = "Click the line from " + owner + " to *" + rest.substr(0, rest.find('.')) + "*";
   }
-  if (name.find("flaw.") != std::string::npos)
+  if (name.contains("flaw."))
     return place + ", open *All settings*, and then *known bugs to switch on*.";
   return place + " and look for `" + name.substr(name.rfind('.') + 1) +
          "`, if need be under *All settings*.";
@@ -105,10 +105,8 @@ std::string default_hint(const guide::LabStep& step) {
     if (std::holds_alternative<world::MarkCommand>(line.command) && !places.empty()) continue;
     const std::string place = command_hint(line.command, step.show);
     // The other settings are next to the first one.
-    if (place.find("*All settings*") != std::string::npos && std::exchange(setting_named, true))
-      continue;
-    if (places.size() < kMaxPlaces &&
-        std::find(places.begin(), places.end(), place) == places.end())
+    if (place.contains("*All settings*") && std::exchange(setting_named, true)) continue;
+    if (places.size() < kMaxPlaces && !std::ranges::contains(places, place))
       places.push_back(place);
   }
   return strings::join(places, " ");

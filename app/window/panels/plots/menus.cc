@@ -125,8 +125,7 @@ void PlotsPanel::draw_add_menu(FrameContext& frame) {
     const bool of_node =
         adding_.nodes != PlotSpec::NodeAggregation::one ||
         std::any_of(nodes.begin(), nodes.end(), [&](const auto& node) {
-          return node.name == adding_.node &&
-                 std::find(info.nodes.begin(), info.nodes.end(), node.id) != info.nodes.end();
+          return node.name == adding_.node && std::ranges::contains(info.nodes, node.id);
         });
     if (draw_menu_row(info.name, title_of(spec, metrics_),
                       metric_kind_label(info.kind) + (info.unit.empty() ? "" : ", " + info.unit),
@@ -136,7 +135,7 @@ void PlotsPanel::draw_add_menu(FrameContext& frame) {
     tooltip(info.name + (info.help.empty() ? "" : "\n" + info.help));
   }
   for (const auto& node : nodes) {
-    if (std::find(groups.begin(), groups.end(), node.group) != groups.end()) continue;
+    if (std::ranges::contains(groups, node.group)) continue;
     groups.push_back(node.group);
     PlotSpec spec;
     spec.what = PlotSpec::Kind::roles;

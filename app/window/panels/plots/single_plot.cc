@@ -15,7 +15,7 @@ constexpr float kTimeLabels = 17;  // Below a plot, also for the numbers of what
 constexpr float kSwatch = 14, kLegendSpace = 6;
 
 bool list_contains(const std::vector<std::string>& list, const std::string& word) {
-  return std::find(list.begin(), list.end(), word) != list.end();
+  return std::ranges::contains(list, word);
 }
 
 }  // namespace

@@ -52,9 +52,7 @@ class NodePairSet {
   std::vector<NodePair> pairs_;
 };
 
-bool contains_id(const Ids& ids, core::NodeId id) {
-  return std::find(ids.begin(), ids.end(), id) != ids.end();
-}
+bool contains_id(const Ids& ids, core::NodeId id) { return std::ranges::contains(ids, id); }
 
 // How a command refers to this node: by name, or by number if an untrusted file has an unusual
 // name.

@@ -1,5 +1,7 @@
 // A large view of a node's insides over the stage, or a comparison of two nodes, at the current
 // time.
+#include <algorithm>
+
 #include "app/window/panels/insides/insides.h"
 #include "app/window/panels/subject/paint_board.h"
 #include "app/window/panels/topology/text/node_label.h"
@@ -29,10 +31,7 @@ Box Topology::insides_popup_bounds() const {
     for (const auto& node : drawing_.nodes) {
       const Point half = node.box ? node.half : Point{node.radius, node.radius};
       if (!overlap(box, {node.at - half, node.at + half})) continue;
-      covered +=
-          std::find(insides_nodes_.begin(), insides_nodes_.end(), node.node) != insides_nodes_.end()
-              ? 100
-              : 1;
+      covered += std::ranges::contains(insides_nodes_, node.node) ? 100 : 1;
     }
     return covered;
   };

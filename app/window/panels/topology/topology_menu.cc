@@ -341,8 +341,7 @@ void TopologyMenu::draw_lifecycle_items(const RunView& view, const ClusterLayout
   for (const auto id : nodes_) {
     const GroupLayout& group = places.group_of(id);
     for (const auto other : group.nodes)
-      rest = rest ||
-             (!group.clients && std::find(nodes_.begin(), nodes_.end(), other) == nodes_.end());
+      rest = rest || (!group.clients && !std::ranges::contains(nodes_, other));
     for (const std::size_t to : group.to)
       members.insert(members.end(), places.groups[to].nodes.begin(), places.groups[to].nodes.end());
   }

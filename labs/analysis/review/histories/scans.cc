@@ -16,7 +16,7 @@ std::map<std::string, const Access*> newest_writes(const Accesses& accesses, con
   for (auto next = end; next != accesses.begin() && end - next < kLookBack;) {
     const Access& write = *--next;
     if (write.is_read() || write.store != scan.store || write.cell != scan.cell ||
-        write.key < scan.key || write.key >= until || write.key.find(' ') != std::string::npos)
+        write.key < scan.key || write.key >= until || write.key.contains(' '))
       continue;
     const bool is_own = write.call.process == scan.call.process;
     if (writes.size() < kNewest || (is_own && !has_own)) writes.emplace(write.key, &write);

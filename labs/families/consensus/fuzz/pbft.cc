@@ -47,7 +47,7 @@ check::Scenario pbft_scenario(core::Rng& rng, const std::vector<std::string>& fl
   const char* const keys = pick_random(rng, {"1", "2", "4"});
   world::Group clients = store_users("clients", timeout, think,
                                      pick_random(rng, {"0", "0.3", "0.6"}), keys, true, rng);
-  if (std::find(flaws.begin(), flaws.end(), "trust_first") != flaws.end())
+  if (std::ranges::contains(flaws, "trust_first"))
     clients.settings.emplace_back("to.servers.flaw.trust_first", "on");
   draw.system.groups = {replicas, clients};
   draw.faults = rename_leader_role(

@@ -14,8 +14,7 @@ namespace {
 
 // Clocks must keep to what they say: they are skewed within the bound, and do not drift.
 void add_skewed_clocks(check::Scenario& draw, core::Duration error) {
-  std::erase_if(draw.faults,
-                [](const auto& fault) { return fault.command.find("drift") != std::string::npos; });
+  std::erase_if(draw.faults, [](const auto& fault) { return fault.command.contains("drift"); });
   const std::string early = core::text(error), late = "-" + early;
   for (int i = 0; i < 5; ++i)
     draw.faults.insert(draw.faults.end(), {{"skew $ +" + early, ""}, {"skew $ " + late, ""}});

@@ -18,7 +18,7 @@ constexpr std::size_t kMaxGroupsOpenedAtFirst = 8;
 // Empty unless a person has moved the boxes on the canvas.
 std::vector<Point> centers_on_canvas(const guide::Lab& lab, const FrameGraph& graph,
                                      const Additions& added) {
-  if (lab.text.find(library::kBoxComment) == std::string::npos) return {};
+  if (!lab.text.contains(library::kBoxComment)) return {};
   const Draft canvas = make_draft(lab, "", 0, lab.system);
   std::vector<Point> centers;
   for (const GroupFrame& frame : graph.frames) {
