@@ -241,11 +241,12 @@ TEST(CoordinationService, WhenTheQuotaIsUsedUpOnlyRemovingIsAllowed) {
   Cluster c(settings);
   c.open(1, 9, 1min);
   c.change(1, 9, 1, {{ChangeType::create, "/a"}, {ChangeType::create, "/b"}});
+  const std::string value(100, 'x');
   std::uint64_t call = 2;
-  while (call < 100 &&
-         c.change(1, 9, call, {{ChangeType::set, "/a", std::string(100, 'x')}})->status ==
-             Status::ok)
-    ++call;
+  for (; call < 100; ++call) {
+    const auto answer = c.change(1, 9, call, {{ChangeType::set, "/a", value}});
+    if (answer->status != Status::ok) break;
+  }
   ASSERT_LT(call, 30u);
   EXPECT_TRUE(c.state(1).has_space_alarm());
   EXPECT_EQ(c.change(1, 9, ++call, {{ChangeType::remove, "/b"}})->status, Status::ok);

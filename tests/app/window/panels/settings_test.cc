@@ -35,10 +35,10 @@ settings = { rate = 120, keys.count = 10, mix.reads = 0.5, deadline = "5s" }
 ```
 )";
 
-const SettingInfo& info_of(const std::string& kind, const std::string& name) {
+const SettingInfo& info_of(const char* kind, std::string_view name) {
   for (const auto& info : catalog::find_kind(kind)->settings)
     if (info.name == name) return info;
-  throw std::runtime_error(name);
+  throw std::runtime_error(std::string(name));
 }
 
 struct Sliding {

@@ -15,10 +15,10 @@ using compare::recipe_for, compare::run_for, program::has;
 
 const compare::Commands kSlowPayment{{2s, "delay payment 400ms"}, {4s, "delay payment off"}};
 
-const FigureRow& row_named(const Overview& overview, const std::string& name) {
+const FigureRow& row_named(const Overview& overview, std::string_view name) {
   for (const FigureRow& row : overview.user_figures)
     if (row.figure.name == name) return row;
-  throw std::out_of_range(name);
+  throw std::out_of_range(std::string(name));
 }
 
 TEST(Overview, OfOneRunTellsWhoSufferedForHowLongAndAfterWhat) {
