@@ -49,6 +49,7 @@ endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2")
 set(COLD $<$<CONFIG:Release>:-O1>)
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
+add_link_options(LINKER:--enable-new-dtags)  # LD_LIBRARY_PATH comes before our own search path, with any linker.
 if(FAULTLINE_SANITIZE)
   add_compile_options(-fsanitize=${FAULTLINE_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${FAULTLINE_SANITIZE})

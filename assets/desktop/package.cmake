@@ -19,12 +19,21 @@ install(FILES ${desktop}/faultline.zsh DESTINATION ${share}/zsh/site-functions R
 
 # A GCC that is not the system's brings a newer C++ library. It goes beside the engine, where every program looks first.
 set(gcc_notice "")
-foreach(name libstdc++.so.6 libgcc_s.so.1)
+set(runtimes libstdc++.so.6 libgcc_s.so.1)
+if(FAULTLINE_SANITIZE)
+  list(APPEND runtimes libasan.so.8 libubsan.so.1 libtsan.so.2)
+endif()
+foreach(name ${runtimes})
   execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE path OUTPUT_STRIP_TRAILING_WHITESPACE)
   file(REAL_PATH ${path} path)
   if(EXISTS ${path} AND NOT path MATCHES "^(/usr)?/lib")
-    file(CREATE_LINK ${path} ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}/${name} SYMBOLIC)
-    install(FILES ${path} DESTINATION lib/faultline RENAME ${name})
+    # Its own search path would lead out of this folder. A running program keeps the copy that it has.
+    set(copy ${CMAKE_LIBRARY_OUTPUT_DIRECTORY}/${name})
+    file(MAKE_DIRECTORY ${CMAKE_LIBRARY_OUTPUT_DIRECTORY})
+    file(COPY_FILE ${path} ${copy}.new)
+    file(RPATH_REMOVE FILE ${copy}.new)
+    file(RENAME ${copy}.new ${copy})
+    install(FILES ${copy} DESTINATION lib/faultline)
     string(APPEND gcc_notice "Faultline comes with ${name} of GCC ${CMAKE_CXX_COMPILER_VERSION}, copyright Free Software Foundation, "
            "under the GPL, version 3 or later, with the GCC Runtime Library Exception. Its source is at https://gcc.gnu.org.\n\n")
   endif()

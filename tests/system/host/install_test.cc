@@ -66,6 +66,15 @@ TEST_F(Install, LoadsNoLibraryFromTheCurrentFolder) {
   }
 }
 
+TEST_F(Install, NoLibraryLooksOutsideItsFolder) {
+  for (const auto& entry : fs::directory_iterator(prefix / "lib/faultline"))
+    if (entry.path().filename().string().contains(".so")) {
+      const Ran ran = run({"readelf", "--dynamic", entry.path()});
+      EXPECT_TRUE(has(ran.out, "NEEDED")) << entry.path() << ran.err;
+      EXPECT_FALSE(has(ran.out, "PATH)")) << entry.path() << ran.out;
+    }
+}
+
 TEST_F(Install, TheDesktopHasAMenuEntryThatOpensRunFiles) {
   const Ran entry = run({"desktop-file-validate", prefix / "share/applications/faultline.desktop"});
   EXPECT_EQ(entry.out + entry.err, "");
