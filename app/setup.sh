@@ -144,7 +144,10 @@ configure() { locked configure_now "$@"; }
 configure_now() {
   local option made=1 fresh=
   require_toolchain
-  [ -d "build/CMakeFiles/$(version_of cmake)" ] || made= fresh=--fresh  # An older toolchain may have made this folder.
+  [ -d "build/CMakeFiles/$(version_of cmake)" ] || {  # An older toolchain may have made this folder, and those of the tests in it.
+    made= fresh=--fresh
+    rm -f build/*/CMakeCache.txt build/*/*/CMakeCache.txt
+  }
   for option in "$@"; do
     grep -qs "^${option%%=*}:[A-Z]*=${option#*=}$" build/CMakeCache.txt || made=
   done
@@ -188,7 +191,7 @@ build_now() {
   { grep -m 10 -A 3 'error: ' "$log" || grep -vE '^\[[0-9]+/[0-9]+\]' "$log" | tail -n 60; } >&2
   grep -q 'Killed signal' "$log" &&
     give_up "The compiler ran out of memory. Close other programs, or compile one file at a time: CMAKE_BUILD_PARALLEL_LEVEL=1 $0"
-  grep -q 'No space left' "$log" && give_up "The disk is full. The build needs about 500 MB in $PWD/build, and 2 GB with the tests."
+  grep -q 'No space left' "$log" && give_up "The disk is full. The build needs about 500 MB in $PWD/build, 2 GB with the tests, and 1 GB more for a fetched compiler."
   give_up "The build failed. The full log is in $PWD/$log; run this again to resume."
 }
 

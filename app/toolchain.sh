@@ -1,5 +1,5 @@
 # The compiler and CMake, which must be newer than Debian's. Those on the PATH are used if they are new enough. Otherwise
-# micromamba installs them from conda-forge into the build folder, and nothing else on the machine changes. Sourced by setup.sh.
+# micromamba installs them from conda-forge into the build folder. Sourced by setup.sh.
 GCC_VERSION=16 CMAKE_VERSION=4.4 NODE_VERSION=26
 TOOLCHAIN=$PWD/build/toolchain
 export PATH=$TOOLCHAIN/bin:$PATH
@@ -10,9 +10,11 @@ has_version() { printf '%s\n' "$2" "$(version_of "$1")" | sort --check=quiet --v
 # install_tool NAME PACKAGE: each tool has a folder of its own, or the compiler would link to the libraries that CMake brings.
 install_tool() {
   command -v micromamba >/dev/null || return
+  install_missing "to reach conda-forge" ca-certificates
   say "Installing $2 from conda-forge into $TOOLCHAIN/$1..."
   rm -rf "${TOOLCHAIN:?}/$1" && mkdir -p "$TOOLCHAIN/bin" || return
-  micromamba create --quiet --yes --prefix "$TOOLCHAIN/$1" --override-channels --channel conda-forge "$2" >&2
+  micromamba create --quiet --yes --prefix "$TOOLCHAIN/$1" --override-channels --channel conda-forge "$2" \
+    --root-prefix "$TOOLCHAIN/downloads" >&2
 }
 
 # put_on_path COMMAND PROGRAM [ARGUMENT..]
@@ -45,7 +47,7 @@ give_up_on() {
   found=$(version_of "$2")
   ! command -v micromamba >/dev/null || give_up "$1 could not be installed from conda-forge. Is this machine online?"
   give_up "Faultline needs $1 or later, but \`$2\` is ${found:+version }${found:-not installed}." \
-    "Install it, or install micromamba, with which Faultline fetches a copy of its own. Then try again."
+    "Put it on the PATH, or install micromamba, with which Faultline fetches a copy of its own. Then try again."
 }
 
 require_toolchain() {

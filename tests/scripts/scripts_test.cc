@@ -63,7 +63,9 @@ class Scripts : public ::testing::Test {
     folder_.file("consensus", "first");
     installed("*");
     tool("dpkg", "exit 0");
+    tool("node", "echo v26.0.0");
     tool("npm", "exit 0");
+    tool("micromamba", "exit 1");
     tool("apt-get", "echo \"apt-get $*\" >>\"$LOG\"; [ ! -e \"$FAKE/no-network\" ]");
     tool("sudo",
          "[ -e \"$FAKE/no-sudo\" ] && exit 1; [ \"$1\" = -n ] && shift; echo \"sudo $*\" "
@@ -97,7 +99,7 @@ class Scripts : public ::testing::Test {
     How how;
     how.environment = {"PATH=" + folder_ / "fake" + ":" + ::getenv("PATH"),
                        "FAKE=" + folder_ / "fake", "LOG=" + folder_ / "log",
-                       "DPKG_ROOT=" + folder_ / "fake"};
+                       "DPKG_ROOT=" + folder_ / "fake", "CXX="};
     return how;
   }
   std::string asked() const { return program::text_of(folder_ / "log"); }
@@ -367,7 +369,6 @@ TEST_F(OldCompiler, IsReplacedByOneInTheBuildFolderOnce) {
 }
 
 TEST_F(OldCompiler, StopsTheBuildIfNoOtherCanBeFetched) {
-  tool("micromamba", "exit 1");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_EQ(ran.code, 1);
   EXPECT_TRUE(has(ran.err, "GCC 16 could not be installed")) << ran.err;
