@@ -100,6 +100,7 @@ struct DataSettings {
       max_bytes{};  // Of the rows that are written to one node, however large its disk.
   std::string_view
       replicas{};  // How many more copies a driver makes of the store that it is connected to.
+  std::string_view members{};  // How many of its nodes hold data, while the rest stand by; 0: all.
   // A shard of its store is split above this size, and no transaction spans two shards; 0: never.
   std::string_view split_size{};
   std::string_view cache_bytes{}, cache_entries{};  // The limits of each node's cache; 0: none.

@@ -6,6 +6,7 @@
 
 #include "labs/engine/world/attacker/capture.h"
 #include "labs/engine/world/connected_kind.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/engine/world/layers/store_wiring.h"
 #include "labs/engine/world/machine/machine.h"
 #include "labs/engine/world/mesh/mesh.h"
@@ -244,9 +245,14 @@ const Group* System::find(std::string_view name) const {
   return found == groups.end() ? nullptr : &*found;
 }
 
+std::size_t Group::data_nodes() const {
+  const auto members = static_cast<std::size_t>(number_of(*this, kind->descriptor.data.members));
+  return members == 0 ? count : std::min(count, members * cluster_count());
+}
+
 // A store that outlives any node has the data on all, unless a setting says on how many.
 double Group::copies() const {
-  const auto nodes = static_cast<double>(shard_size());
+  const auto nodes = static_cast<double>(data_nodes() / cluster_count());
   if (const std::uint64_t wanted = copies_wanted(*this); wanted > 0)
     return std::min(static_cast<double>(wanted), nodes);
   return kind->descriptor.properties.contains(core::Property::available) ? nodes : 1;
@@ -257,8 +263,8 @@ std::uint64_t Group::data_per_node() const {
   const double row = kKeyBytes + static_cast<double>(core::full_size(preload_value));
   const double bytes = std::max(static_cast<double>(data), static_cast<double>(preload) * row);
   if (bytes == 0) return 0;
-  return static_cast<std::uint64_t>(
-      std::min(bytes * copies() / static_cast<double>(count), static_cast<double>(kMaxData)));
+  return static_cast<std::uint64_t>(std::min(bytes * copies() / static_cast<double>(data_nodes()),
+                                             static_cast<double>(kMaxData)));
 }
 
 storage::InitialData Group::initial_data(std::optional<std::size_t> shard) const {

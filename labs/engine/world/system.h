@@ -79,6 +79,7 @@ struct Group {
 
   // With a valid value. A new size undoes all other changes.
   void change_machine(const std::string& setting, const std::string& value);
+  std::size_t data_nodes() const;  // All but those that stand by.
   // On how many nodes of a shard each key is kept.
   double copies() const;
   std::uint64_t data_per_node() const;

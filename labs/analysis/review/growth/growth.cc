@@ -412,7 +412,7 @@ bool is_unread_queue(const world::System& system, const world::Group& queue) {
 // A store divides its keys among its nodes. The `memory` of each node of a service gets any key in time.
 double bytes_per_node(const world::System& system, const world::Group& group,
                       const Inflows& inflows, double length) {
-  const auto nodes = static_cast<double>(group.count);
+  const auto nodes = static_cast<double>(group.data_nodes());
   const double history = length_of_history(group, inflows);
   double bytes = logged_bytes(group, inflows, length);
   for (Inflow inflow : inflows) {
@@ -541,7 +541,7 @@ double bytes_added(const world::System& system, const Inflows& inflows, double l
   for (const world::Group& group : system.groups)
     if (group.kind->has_local_store || is_log(group))
       bytes += copies_with_backups(system, group) / copies_in(system, group) *
-               static_cast<double>(group.count) *
+               static_cast<double>(group.data_nodes()) *
                (is_log(group) ? mean_share_of_log(system, group) : 1) *
                bytes_per_node(
                    system, group, inflows,

@@ -20,7 +20,7 @@ double stored_bytes(const Design& design) {
   for (const world::Group& store : system.groups) {
     const world::Group& drawn = *design.system.find(store.name);
     const double rows = static_cast<double>(drawn.data_per_node()) *
-                        static_cast<double>(drawn.count) / drawn.copies();
+                        static_cast<double>(drawn.data_nodes()) / drawn.copies();
     held += copies_with_backups(system, store) *
             std::max(static_cast<double>(store.data), rows > kGigabyte ? rows : 0);
   }

@@ -37,6 +37,7 @@ TEST(Descriptor, NamesOnlySettingsAndValuesThatExist) {
                                         data.write_quorum,
                                         data.read_quorum,
                                         data.local_quorum,
+                                        data.members,
                                         data.read_repair,
                                         data.background_repair,
                                         data.without_index,

@@ -452,6 +452,7 @@ const KnownDesign kKnownDesigns[] = {
     {"reset-names-another-tenant", "load", "is used up after"},
     {"item-is-a-large-value", "load", "each disk of `arch`"},
 
+    {"standbys-hold-no-data", "load", "would hold 2.0 TB"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
