@@ -339,6 +339,29 @@ std::string gap_in_named_lists(const DataUses& uses, const DataUse& list, double
   return "";
 }
 
+// So is a key that has initial data, if few of them have.
+std::string gap_in_initial_rows(const LoadResult& usual, const DataUses& uses,
+                                const DataUse& read) {
+  constexpr double kEnoughReads = 20, kLargeRow = 100e3;
+  if (read.function != core::Function::get || read.store == nullptr || read.store->preload == 0 ||
+      !mentions(read.key, "{") || !can_be_same_key(read.key, "{key}"))
+    return "";
+  const world::Group& store = *read.store;
+  const double share = static_cast<double>(store.preload) / variants_of(read.key, *read.origin);
+  const auto is_initial = [&](const auto& key) { return store.initial_data().contains(key.first); };
+  if (share > 0.1 || share * read.rate * seconds(usual.usage.length) >= kEnoughReads ||
+      std::ranges::any_of(usual.key_skew.popular, is_initial))
+    return "";
+  const bool fans_out = core::split_words(store.preload_value).size() > 1 &&
+                        std::ranges::any_of(uses, [&](const DataUse& step) {
+                          return step.action.each && step.tested && &uses[*step.tested] == &read;
+                        });
+  if (!fans_out && static_cast<double>(core::full_size(store.preload_value)) < kLargeRow) return "";
+  return "But these runs have hardly read the initial rows of " + wording::group(store.name) +
+         ", which are " + (fans_out ? "lists" : "large") +
+         ". Give that case an endpoint of its own, or give the users fewer keys.";
+}
+
 std::string gap_in_fan_out(const Design& design, const LoadResult& usual, const DataUses& uses,
                            const Inflows& inflows, const DataUse& step) {
   constexpr double kFewItems = 2;
@@ -371,6 +394,7 @@ std::string gap_in_reads(const Design& design, const DataUses& uses, const LoadR
   const double spare_ms = latency ? core::to_ms(latency->limit) - usual.tail.ms : 0;
   const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
   for (const DataUse& use : uses) {
+    if (std::string gap = gap_in_initial_rows(usual, uses, use); !gap.empty()) return gap;
     if (use.action.each && use.source)
       if (std::string gap = gap_in_fan_out(design, usual, uses, inflows, use); !gap.empty())
         return gap;

@@ -453,6 +453,8 @@ const KnownDesign kKnownDesigns[] = {
     {"item-is-a-large-value", "load", "each disk of `arch`"},
 
     {"standbys-hold-no-data", "load", "would hold 2.0 TB"},
+    {"one-initial-row-is-a-long-list", "", "rows of `db`, which are lists"},
+    {"one-initial-row-is-huge", "", "rows of `db`, which are large"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
