@@ -26,7 +26,50 @@ std::optional<BlindSpot> nested_conditions(const world::System& system) {
   return std::nullopt;
 }
 
-// As patterns.
+// `{key}{user}` is `k111` both for user 11 with k1 and for user 1 with k11. A key of the users begins with a letter.
+bool has_parts_that_run_together(const std::string& key) {
+  for (std::size_t end = 0; (end = key.find('}', end)) != key.npos;) {
+    end = key.find_first_not_of("0123456789", end + 1);
+    if (end != key.npos && key[end] == '{' && key.compare(end, 5, "{key}") != 0) return true;
+  }
+  return false;
+}
+
+// `{key}360` for k1 is `{key}` for k1360, and `v1{user}` for user 2 is `v{user}` for user 12.
+bool has_digit_beside_number(const std::string& key) {
+  for (char digit = '0'; digit <= '9'; ++digit)
+    if (key.contains(std::string{'}', digit}) ||
+        strings::replace_all(key, "{key}", "k").contains(std::string{digit, '{'}))
+      return true;
+  return false;
+}
+
+// The runs have few keys, or so many that none is the beginning of another.
+std::optional<BlindSpot> ambiguous_key(const DataUses& uses) {
+  for (const DataUse& use : uses) {
+    if (use.has_effect() && use.writes() && has_parts_that_run_together(use.key))
+      return spot_at(use, "can make the same " + wording::group(use.key) + " of different parts",
+                     "Put a `:` between them.");
+    for (const DataUse& other : uses) {
+      if (has_digit_beside_number(use.key) && use.key != other.key && !other.searches() &&
+          use.meets(other) && (use.writes() || other.writes()) && mentions(other.key, "{"))
+        return spot_at(use,
+                       "uses " + wording::group(use.key) + ", which can be " +
+                           wording::group(other.key) + " of another request",
+                       "Put a `:` between the digits and the placeholder.");
+      if (use.function == core::Function::scan && use.key.ends_with('}') && use.precedes(other) &&
+          other.writes() && other.meets(use) && mentions(other.key, "{item}"))
+        return spot_at(use,
+                       "also finds the rows of longer keys, as k40 begins with k4, and " +
+                           describe_action(other.step, other.action) + " then changes them",
+                       "End the prefix with a `:`.");
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
 std::set<std::string> unusual_keys_of(const world::Group& users) {
   std::set<std::string> keys;
   for (const std::string_view setting : controls_of(users).named_keys)
@@ -37,24 +80,10 @@ std::set<std::string> unusual_keys_of(const world::Group& users) {
   return keys;
 }
 
-// `{key}{user}` is `k111` both for user 11 with k1 and for user 1 with k11. A key of the users begins with a letter.
-bool has_parts_that_run_together(const std::string& key) {
-  for (std::size_t end = 0; (end = key.find('}', end)) != key.npos;) {
-    end = key.find_first_not_of("0123456789", end + 1);
-    if (end != key.npos && key[end] == '{' && key.compare(end, 5, "{key}") != 0) return true;
-  }
-  return false;
-}
-
-}  // namespace
-
 std::optional<BlindSpot> unusual_key(const world::System& system,
                                      const std::vector<world::Rule>& rules) {
   const DataUses uses = trace_data(system);
-  for (const DataUse& use : uses)
-    if (use.has_effect() && use.writes() && has_parts_that_run_together(use.key))
-      return spot_at(use, "can make the same " + wording::group(use.key) + " of different parts",
-                     "Put a `:` between them.");
+  if (const auto spot = ambiguous_key(uses)) return spot;
   std::set<std::string> patterns;
   for (const DataUse& use : uses) patterns.insert(use.searches() ? use.key + "{item}" : use.key);
   for (const world::Rule& rule : rules)

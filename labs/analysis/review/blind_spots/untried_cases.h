@@ -22,6 +22,9 @@ std::optional<BlindSpot> closed_check(const world::System& system, const ActionC
 // succeeds, may see it go back.
 std::optional<BlindSpot> unchecked_result(const world::System& system, Consistency required);
 
+// Those of their keys that are not k0, k1 and so on, as patterns.
+std::set<std::string> unusual_keys_of(const world::Group& users);
+
 // Patterns are compared as if the users asked for k0, k1 and so on. Their keys may also begin with a region,
 // or be spelled out, and then a step or a rule can name one unnoticed.
 std::optional<BlindSpot> unusual_key(const world::System& system,

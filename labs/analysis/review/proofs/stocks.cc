@@ -1,7 +1,9 @@
 #include "labs/analysis/review/proofs/stocks.h"
 
+#include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/engine/world/effects/initial_value.h"
+#include "labs/text/strings.h"
 
 namespace review {
 namespace {
@@ -31,6 +33,9 @@ std::vector<std::string> initial_values(const AtomicStep& step, const KeyChange&
     values.emplace_back();
   for (const auto& [example, others] : {std::pair{"k0", "{key}"}, {"a1", "a{user}"}})
     if (const auto value = initial_value(store, example); value && can_be_same_key(pattern, others))
+      values.push_back(*value);
+  for (const std::string& key : unusual_keys_of(*step.use.origin))
+    if (const auto value = initial_value(store, strings::replace_all(pattern, "{key}", key)))
       values.push_back(*value);
   return values;
 }

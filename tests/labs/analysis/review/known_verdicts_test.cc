@@ -455,6 +455,9 @@ const KnownDesign kKnownDesigns[] = {
     {"standbys-hold-no-data", "load", "would hold 2.0 TB"},
     {"one-initial-row-is-a-long-list", "", "rows of `db`, which are lists"},
     {"one-initial-row-is-huge", "", "rows of `db`, which are large"},
+    {"hot-key-is-an-account", "", "reach 100"},
+    {"suffix-makes-another-key", "", "can be `{key}` of another request"},
+    {"prefix-finds-longer-keys", "", "the rows of longer keys"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
