@@ -141,6 +141,12 @@ Gap gap_in_conditions(const Lineage& lineage, const DataUse& step) {
     const DataUse* const read = branch->tested ? &lineage.uses()[*branch->tested] : nullptr;
     if (branch->tests_fallback && !(step.timing == Timing::timer && lineage.is_derived(step)))
       return decided_by_fallback(*branch, read, step);
+    if (read != nullptr && branch->action.each && read->is_volatile() && step.writes() &&
+        !step.is_volatile() && step.timing != Timing::timer && lineage.original_of(step) == nullptr)
+      return spot_at(*branch,
+                     "goes through " + name_of_key(*read) +
+                         ", which a crash wipes out, and then writes nothing but reports success",
+                     "Keep that list in a store.");
     if (read == nullptr || !branch->action.is_conditional()) continue;
     // A second attempt finds a counter only higher.
     const bool only_opens = branch->action.above && !branch->action.up_to &&
