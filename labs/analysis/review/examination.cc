@@ -137,7 +137,7 @@ const AvailabilityResult& Examination::availability() {
   AvailabilityResult result = estimate_availability(runner_, baseline(), usual(), singles);
   if (&peak() == &usual()) return availability_.emplace(std::move(result));
   if (design_.requirements.availability && peak().point.holds &&
-      faults_at_peak_matter(design_, peak(), result.figures)) {
+      faults_at_peak_matter(design_, result.figures)) {
     Design busy = written_;
     busy.requirements.load = busy.requirements.peak;
     busy.requirements.survival.reset();

@@ -312,15 +312,14 @@ AvailabilityResult estimate_availability(Runner& runner, const Baseline& baselin
       .run();
 }
 
-bool faults_at_peak_matter(const Design& design, const LoadResult& peak,
-                           const Availability& usual) {
-  constexpr double kNotable = 0.05, kBusy = 0.4;
+bool faults_at_peak_matter(const Design& design, const Availability& usual) {
+  constexpr double kNotable = 0.05;
   const double weight = weight_of_peak(design.requirements);
   double faults = 0;  // In a year. At worst, each of them fails all requests of the peak.
   for (const Availability::Cause& cause : usual.causes) faults += cause.per_year;
   const double worst = weight * faults * seconds(design.assumptions.repair_time) / kSecondsInYear,
                spare = usual.low - *design.requirements.availability;
-  return weight > kNotable || (peak.point.utilization > kBusy && spare >= 0 && worst > spare);
+  return weight > kNotable || (spare >= 0 && worst > spare);
 }
 
 void add_peak(const Requirements& required, const LoadResult& peak, const Availability* always,

@@ -30,7 +30,7 @@ AvailabilityResult estimate_availability(Runner& runner, const Baseline& baselin
                                          const std::vector<std::pair<Fault, Impact>>& singles);
 
 // Whether they could overturn these figures, which are for faults at the usual load.
-bool faults_at_peak_matter(const Design& design, const LoadResult& peak, const Availability& usual);
+bool faults_at_peak_matter(const Design& design, const Availability& usual);
 // Adds what fails at the peak beyond that result. `always`: the estimate for a peak that never ends; may be null.
 void add_peak(const Requirements& required, const LoadResult& peak, const Availability* always,
               AvailabilityResult& result);

@@ -459,6 +459,7 @@ const KnownDesign kKnownDesigns[] = {
     {"suffix-makes-another-key", "", "can be `{key}` of another request"},
     {"prefix-finds-longer-keys", "", "the rows of longer keys"},
     {"targets-are-only-in-a-cache", "", "writes nothing but reports success"},
+    {"survivors-shed-the-peak", "availability", "99.995"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
