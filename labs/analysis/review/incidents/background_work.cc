@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
@@ -122,6 +123,32 @@ bool piles_up_after(const Baseline& baseline, const Fault& fault, std::size_t in
   return false;
 }
 
+// Those that publish something, and may not have been due while the fault was watched.
+std::vector<Period> seldom_publishers(const Baseline& baseline, core::Duration within) {
+  std::vector<Period> jobs = baseline.jobs;
+  std::erase_if(jobs, [&](const Period& job) { return job.length <= within; });
+  const DataUses uses = jobs.empty() ? DataUses{} : trace_possible_data(baseline.design.system);
+  std::erase_if(jobs, [&](const Period& job) {
+    return std::ranges::none_of(uses, [&](const DataUse& use) {
+      return use.origin->name == job.group && use.period == job.length && use.is_sent_as_message();
+    });
+  });
+  return jobs;
+}
+
+// The subscribers that are late with what these timers publish now.
+std::set<std::string> late_after_jobs(Experiment experiment, const std::vector<Period>& jobs,
+                                      core::Duration within) {
+  const core::Time began = experiment.now();
+  for (const Period& job : jobs) experiment.start_job(job);
+  slow_down_for(experiment, within);
+  experiment.run_for(within + outcome::kTick);
+  std::set<std::string> late;
+  for (const std::size_t index : stalled_subscriptions(experiment, began, within))
+    late.insert(experiment.account().subscriptions()[index].subscriber);
+  return late;
+}
+
 }  // namespace
 
 // Messages that are stuck in an outbox or a change feed wait for no subscriber yet. They only fail to arrive.
@@ -206,6 +233,21 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, const F
       check::longest_lags(
           account, began,
           std::min(experiment.now(), limit + 60s))[strings::to_lower(impact.late_subscriber)]);
+}
+
+void check_jobs_messages(const Baseline& baseline, const Fault& fault, Impact& impact) {
+  const core::Duration within = time_to_resume(baseline.design);
+  const std::vector<Period> jobs = seldom_publishers(baseline, within);
+  if (jobs.empty() || !baseline.design.requirements.survival || !impact.late_subscriber.empty())
+    return;
+  Experiment struck = *baseline.warm;
+  inject(struck, fault);
+  for (const std::string& subscriber : late_after_jobs(std::move(struck), jobs, within))
+    if (!late_after_jobs(*baseline.warm, jobs, within).contains(subscriber)) {
+      impact.late_subscriber = subscriber;
+      impact.lag = within;
+      return;
+    }
 }
 
 // Messages that wait in an outbox have no age yet.

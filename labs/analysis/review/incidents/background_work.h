@@ -11,6 +11,8 @@ void check_subscribers(Experiment& experiment, const Baseline& baseline, const F
                        core::Time began, Impact& impact);
 void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time began, Impact& impact);
 void check_last_messages(Experiment experiment, core::Time began, Impact& impact);
+// Another run, in which the timers that publish messages are due right after the fault.
+void check_jobs_messages(const Baseline& baseline, const Fault& fault, Impact& impact);
 
 // One that gets far fewer messages for each request than in the calm system.
 std::optional<outcome::Subscription> starved_subscription(const LoadResult& load,

@@ -517,6 +517,7 @@ Impact try_fault(const Baseline& baseline, const Fault& fault, bool awaits_detec
   check_relays(experiment, baseline, began, impact);
   check_subscribers(experiment, baseline, fault, began, impact);
   if (!impact.is_lasting()) check_jobs(experiment, baseline, began, impact);
+  if (!impact.is_lasting() && !is_whole_group) check_jobs_messages(baseline, fault, impact);
   if (!impact.is_lasting() && !is_whole_group && !experiment.account().subscriptions().empty())
     check_last_messages(experiment, began, impact);
   if (!impact.is_lasting() && fault.type != FaultType::restart &&

@@ -460,6 +460,7 @@ const KnownDesign kKnownDesigns[] = {
     {"prefix-finds-longer-keys", "", "the rows of longer keys"},
     {"targets-are-only-in-a-cache", "", "writes nothing but reports success"},
     {"survivors-shed-the-peak", "availability", "99.995"},
+    {"timers-messages-wait-for-a-session", "survive", "messages wait at least"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
