@@ -251,7 +251,8 @@ std::string gap_under_load(Examination& examination, Topic topic) {
                                              &world::Rule::type) > 0;
   const double negligible =
       limits_lag ? 0 : (topic == Topic::load ? kMaxFailedShare : tolerated_share(design)) / 2;
-  if (const std::string time = time_with_unseen_tail(load.system, required, negligible);
+  if (const std::string time =
+          time_with_unseen_tail(load.system, required * widest_fan_out(load.outcome), negligible);
       !time.empty())
     return "But the longest draws of " + wording::group(time) +
            " are too rare for these runs, and long enough to matter. Make them more common and "
@@ -579,6 +580,9 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   if (gap.empty() && topic == Topic::latency)
     gap = gap_in_hidden_knee(examination.runner(), design, examination.peak());
   if (gap.empty()) gap = gap_in_seeds(examination, topic);
+  if (gap.empty() && topic <= Topic::availability)
+    gap = gap_in_penalized_draws(examination.runner(), design,
+                                 topic == Topic::load ? kMaxFailedShare : tolerated_share(design));
   if (gap.empty() && topic == Topic::rules) gap = gap_in_slow_draws(examination.runner(), design);
   if (gap.empty() && topic == Topic::rules && examination.usual().settled)
     gap = gap_in_cold_jobs(examination.usual(), design);

@@ -198,6 +198,14 @@ double draws_per_request(const world::System& system, const core::Distribution& 
   return core::parse(system.link.distribution, delay) && delay == time ? kMessages : 1;
 }
 
+double widest_fan_out(const outcome::Outcome& outcome) {
+  const std::uint64_t requests = std::max<std::uint64_t>(1, outcome.all.ended());
+  std::uint64_t most = requests;
+  for (const outcome::Connection& connection : outcome.connections)
+    most = std::max(most, connection.calls);
+  return static_cast<double>(most) / static_cast<double>(requests);
+}
+
 std::string time_with_unseen_tail(const world::System& system, double rate, double negligible) {
   for (const core::Distribution& time : drawn_times(system)) {
     core::Rng rng(1);

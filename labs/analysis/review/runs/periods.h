@@ -1,6 +1,7 @@
 // The times that a system's settings declare. A trial that is shorter than these proves little: a cache
 // hides a dead store until its values expire, and a nightly job hurts nobody during the day.
 #pragma once
+#include "labs/engine/outcome/outcome.h"
 #include "labs/engine/world/system.h"
 
 namespace review {
@@ -42,6 +43,8 @@ void change_drawn_times(world::System& system,
 double requests_to_meet_stalls(const world::System& system, double negligible);
 // A link draws its delay for each message, and a request has many.
 double draws_per_request(const world::System& system, const core::Distribution& time);
+// The most calls that one connection has carried for each request, and at least 1.
+double widest_fan_out(const outcome::Outcome& outcome);
 // A distribution with draws that are too rare even for that, and take more than that share of the time. Empty if there is none.
 std::string time_with_unseen_tail(const world::System& system, double rate, double negligible);
 inline constexpr core::Duration kLongestPatience = std::chrono::minutes(10);

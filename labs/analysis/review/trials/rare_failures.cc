@@ -153,6 +153,24 @@ core::Distribution with_frequent_extreme(const core::Distribution& time, double 
                             core::text(share) + "*" + core::text(longest));
 }
 
+// The longest draws of so many seconds come every few seconds. Nullopt if no time is random.
+std::optional<LoadResult> run_with_slow_draws(Runner& runner, const Design& design, double length) {
+  constexpr double kMaxDraws = 5e6, kRequests = 10'000;
+  const double rate = design.requirements.load;
+  world::System system = system_under_load(design, rate);
+  bool has_any = false;
+  change_drawn_times(system, [&](const core::Distribution& time) {
+    has_any = true;
+    return with_frequent_extreme(
+        time, std::min(kMaxDraws, rate * length * draws_per_request(design.system, time)));
+  });
+  if (!has_any) return std::nullopt;
+  Experiment experiment(runner, system, design.assumptions.seed);
+  warm_up(experiment, design);
+  return measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
+                       2 * kBriefEffort.events);
+}
+
 }  // namespace
 
 std::optional<core::Duration> allowed_lag(const Design& design, const std::string& subscriber) {
@@ -336,26 +354,26 @@ Doubt gap_in_cold_jobs(const LoadResult& usual, const Design& design) {
 }
 
 Doubt gap_in_slow_draws(Runner& runner, const Design& design) {
-  constexpr double kMaxDraws = 2e6, kRequests = 10'000;
-  const double rate = design.requirements.load;
-  world::System system = system_under_load(design, rate);
-  bool has_any = false;
-  change_drawn_times(system, [&](const core::Distribution& time) {
-    has_any = true;
-    return with_frequent_extreme(
-        time, std::min(kMaxDraws, rate * kWeek * draws_per_request(design.system, time)));
-  });
-  if (!has_any) return {};
-  Experiment experiment(runner, system, design.assumptions.seed);
-  warm_up(experiment, design);
-  const LoadResult load =
-      measure_up_to(experiment, design, from_seconds(kRequests / experiment.rarest_rate()),
-                    2 * kBriefEffort.events);
-  if (const std::string late = late_subscriber(design, load.lags); !late.empty())
-    return {"But when a random time is as long as it gets in a long run, " + late +
-                " Check its timeouts and retries, or allow a longer lag.",
-            load.point.run};
-  return {};
+  const std::optional<LoadResult> load = run_with_slow_draws(runner, design, kWeek);
+  const std::string late = load ? late_subscriber(design, load->lags) : "";
+  if (late.empty()) return {};
+  return {"But when a random time is as long as it gets in a long run, " + late +
+              " Check its timeouts and retries, or allow a longer lag.",
+          load->point.run};
+}
+
+Doubt gap_in_penalized_draws(Runner& runner, const Design& design, double allowed) {
+  constexpr double kMoreThanTheDraws = 0.1;
+  if (!has_long_penalty(design.system)) return {};
+  const OwnSetting penalty = std::ranges::max(
+      own_settings(design.system, core::LateEffect::penalty), {}, &OwnSetting::time);
+  const std::optional<LoadResult> load =
+      run_with_slow_draws(runner, design, seconds(penalty.time()) / allowed);
+  if (!load || load->outcome.all.failed_share() < kMoreThanTheDraws) return {};
+  return {"But when a random time is as long as it gets in a long run, requests fail for all of " +
+              wording::group(penalty.full_name()) +
+              ". Shorten that time, or let it take several failures.",
+          load->point.run};
 }
 
 }  // namespace review

@@ -28,6 +28,8 @@ Doubt gap_in_cold_jobs(const LoadResult& usual, const Design& design);
 
 // The same for the longest draws of random times, which may pass a timeout. Only rules about lag are judged.
 Doubt gap_in_slow_draws(Runner& runner, const Design& design);
+// One such draw may also open a breaker for minutes. At most that share of the requests may fail.
+Doubt gap_in_penalized_draws(Runner& runner, const Design& design, double allowed);
 // An undo is sent until it succeeds. If some never can, they pile up too slowly for a soak to show.
 Doubt gap_in_undos(Experiment experiment, const Design& design);
 

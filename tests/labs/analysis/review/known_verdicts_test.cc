@@ -451,7 +451,6 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-is-not-reset-to-zero", "load", "is used up after"},
     {"reset-names-another-tenant", "load", "is used up after"},
     {"item-is-a-large-value", "load", "each disk of `arch`"},
-
     {"standbys-hold-no-data", "load", "would hold 2.0 TB"},
     {"one-initial-row-is-a-long-list", "", "rows of `db`, which are lists"},
     {"one-initial-row-is-huge", "", "rows of `db`, which are large"},
@@ -461,6 +460,8 @@ const KnownDesign kKnownDesigns[] = {
     {"targets-are-only-in-a-cache", "", "writes nothing but reports success"},
     {"survivors-shed-the-peak", "availability", "99.995"},
     {"timers-messages-wait-for-a-session", "survive", "messages wait at least"},
+    {"one-stall-opens-the-breaker", "", "fail for all of `api.to.rates.breaker.open_for`"},
+    {"fan-out-draws-many-stalls", "", "too rare for these runs"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
