@@ -128,7 +128,7 @@ Occasion parse_occasion(Phrase& phrase) {
       {"every minute", 60}};
   double hourly = 0;
   bool is_all_week = phrase.has_next("every"), has_season = false, has_and = false,
-       is_range = false;
+       is_range = false, is_moment = false;
   int times_of_day = 0;
   using Word = WeeklyHours::Word;
   WeeklyHours week;
@@ -139,6 +139,9 @@ Occasion parse_occasion(Phrase& phrase) {
     // In `weekday and weekend evenings`, both words describe the evenings.
     if (phrase.take("weekday and")) week.add(Word::other, 5 + take_weekdays(phrase), 0);
     has_season |= phrase.has_next("summer|winter|spring|autumn|fall|months|weeks|seasons");
+    // `the first half of the month` is a season too, but `the end of the month` is not.
+    is_moment |= phrase.has_next("start|beginning|end|top|new");
+    has_season |= !is_moment && phrase.has_next("half|quarter|month|year");
     is_range |= phrase.has_next("to|through|until");
     has_and |= phrase.has_next("and|plus|&|or");
     if (phrase.has_next("and|plus|&|or")) week.add_and();
