@@ -3,6 +3,7 @@
 // is the value of that HTTP header.
 #pragma once
 #include <array>
+#include <cstdint>
 #include <string>
 #include <vector>
 
