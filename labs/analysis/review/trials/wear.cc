@@ -168,7 +168,8 @@ std::string gap_in_splits(const world::System& system) {
     const auto is_other_key = [&](const DataUse& other) {
       return other.request == use.request && other.step == use.step && other.key != use.key;
     };
-    if (!use.is_in_transaction() || use.store == nullptr || std::ranges::none_of(uses, is_other_key))
+    if (!use.is_in_transaction() || use.store == nullptr ||
+        std::ranges::none_of(uses, is_other_key))
       continue;
     if (const std::string size = size_that_splits(system, *use.store); !size.empty())
       return "But " + describe_action(use.step, use.action) +
