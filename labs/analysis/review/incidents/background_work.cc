@@ -136,16 +136,23 @@ std::vector<Period> seldom_publishers(const Baseline& baseline, core::Duration w
   return jobs;
 }
 
-// The subscribers that are late with what these timers publish now.
+// The subscribers that are late with what these timers publish now. A message that never comes is left to the
+// proofs, which name the cause of its loss.
 std::set<std::string> late_after_jobs(Experiment experiment, const std::vector<Period>& jobs,
                                       core::Duration within) {
   const core::Time began = experiment.now();
   for (const Period& job : jobs) experiment.start_job(job);
   slow_down_for(experiment, within);
   experiment.run_for(within + outcome::kTick);
+  const std::vector<std::size_t> stalled = stalled_subscriptions(experiment, began, within);
+  if (stalled.empty()) return {};
+  const auto at_limit = experiment.account().subscriptions(began, experiment.now());
+  run_lightly_for(experiment, 1min + longest_patience(experiment.system()));
+  const auto later = experiment.account().subscriptions(began, experiment.now());
   std::set<std::string> late;
-  for (const std::size_t index : stalled_subscriptions(experiment, began, within))
-    late.insert(experiment.account().subscriptions()[index].subscriber);
+  for (const std::size_t i : stalled)
+    if (later[i].waiting + later[i].lost < at_limit[i].waiting + at_limit[i].lost)
+      late.insert(later[i].subscriber);
   return late;
 }
 
