@@ -295,7 +295,9 @@ TEST_F(Scripts, ABuildThatFailsShowsWhyAndStops) {
 }
 
 TEST_F(Scripts, ASetUpThatFailsShowsWhyAndStops) {
-  folder_.file("CMakeLists.txt", "message(FATAL_ERROR \"no compiler here\")\n");
+  folder_.file("CMakeLists.txt",
+               "cmake_minimum_required(VERSION 4.4)\nproject(small LANGUAGES NONE)\n"
+               "message(FATAL_ERROR \"no compiler here\")\n");
   const Ran ran = script("app/run", {"labs"});
   EXPECT_NE(ran.code, 0);
   EXPECT_TRUE(has(ran.err, "no compiler here")) << ran.err;
