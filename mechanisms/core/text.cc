@@ -167,7 +167,9 @@ bool parse(std::string_view text, double& v) {
   if (percent) text.remove_suffix(1);
   double number = 0;
   if (!parse_all(text, number) || !std::isfinite(number)) return false;
-  v = percent ? number / 100 : number;
+  // A division would round a second time, and 99.99999% would be printed as 0.9999998999999999.
+  if (percent && !parse_all(std::string(text) + "e-2", number)) number /= 100;
+  v = number;
   return true;
 }
 

@@ -79,6 +79,11 @@ TEST(Text, SharesAndSizesHaveUnits) {
   std::uint64_t size = 0;
   EXPECT_TRUE(core::parse("5%", share));
   EXPECT_DOUBLE_EQ(share, 0.05);
+  for (const auto& [percent, plain] :
+       {std::pair{"99.99999%", "0.9999999"}, {"0.7%", "0.007"}, {"5e1%", "0.5"}}) {
+    EXPECT_TRUE(core::parse(percent, share));
+    EXPECT_EQ(core::text(share), plain);
+  }
   EXPECT_TRUE(core::parse("64KiB", size));
   EXPECT_EQ(size, 65536u);
   for (const auto& [text, bytes] : {std::pair{"1.5MiB", 1'572'864u},
