@@ -54,6 +54,53 @@ TEST(LiveEffects, ARaceBreaksABoundAndIsNamedUnasked) {
   EXPECT_EQ(atomic.violations + atomic.alerts, "");
 }
 
+// Each store begins with that many seats in `k0`. Users call `api`, and may sell ten in all.
+std::string lab_with_seats(int seats, const std::string& groups, const std::string& cells = "") {
+  const std::string stock = "preload = 1\npreload_value = '" + std::to_string(seats) + "'\n";
+  return "# Seats\n\n```requirements\nrules = 'at most 10 sold'\n```\n\n```system\n" +
+         group("users", "users", 1, "to = ['api']\nsettings.rate = 50") + groups +
+         group("east", "database", 1, stock + cells) + group("west", "database", 1, stock) +
+         "```\n";
+}
+std::string sale_in(const std::string& store) {
+  return store + ".txn get k0 require 1 add k0 -1 add sold 1";
+}
+std::string two_box_offices(int seats) {
+  return lab_with_seats(seats,
+                        group("api", "proxy", 1, "to = ['a', 'b']\nsettings.one_pool = true") +
+                            group("a", "service", 1, "on.buy = '" + sale_in("east") + "'") +
+                            group("b", "service", 1, "on.buy = '" + sale_in("west") + "'"));
+}
+
+TEST(LiveEffects, ABoundIsAboutTheSumOfStoresThatCountApart) {
+  EXPECT_EQ(EffectReports(two_box_offices(10)).violations,
+            "sold* is at most 10: `sold` reaches 20 in `east` and `west` together, but must be at "
+            "most 10.");
+  EXPECT_EQ(EffectReports(two_box_offices(5)).violations, "");
+  const std::string cells =
+      group("api", "cell-router", 1, "to = ['a']") +
+      group("a", "service", 1, "cells = 2\non.buy = '" + sale_in("east") + "'");
+  EXPECT_TRUE(EffectReports(lab_with_seats(10, cells, "cells = 2"))
+                  .violations.contains("reaches 20 in the cells of `east` together"));
+  EXPECT_EQ(EffectReports(lab_with_seats(5, cells, "cells = 2")).violations, "");
+}
+
+TEST(LiveEffects, AMirrorOfACountIsNotAddedToIt) {
+  const auto selling = [](const std::string& more) {
+    return group("api", "service", 1, "on.buy = '" + sale_in("east") + more + "'");
+  };
+  const auto mirror = [](const std::string& handler) {
+    return group("mirror", "service", 1, handler);
+  };
+  for (const std::string& groups :
+       {selling("; west.add sold 1"), selling(" & " + sale_in("west")),
+        selling("; events.publish sale via outbox") + group("events", "queue", 1) +
+            mirror("on.'events.sale' = 'west.add sold 1'"),
+        selling("") + mirror("on.every-1s = 'east.get sold; west.put sold {result}'"),
+        selling("") + mirror("on.every-100ms = '" + sale_in("west") + "'")})
+    EXPECT_EQ(EffectReports(lab_with_seats(10, groups)).violations, "") << groups;
+}
+
 TEST(LiveEffects, ARuleAboutNoKeySaysSo) {
   const EffectReports misspelled(lab_with_rules(kRacySale, "stock:* is never negative"));
   EXPECT_NE(misspelled.alerts.find("nothing to check"), std::string::npos) << misspelled.alerts;
@@ -114,6 +161,11 @@ TEST(FuzzedEffects, ABrokenRuleIsFoundAndShrunkToALab) {
     EXPECT_NE(found.lab_text, "") << rule;
     EXPECT_EQ(first_broken_rule(lab_with_rules(right, rule)).description, "");
   }
+}
+
+TEST(FuzzedEffects, ABoundIsAboutTheSumOfStoresThatCountApart) {
+  EXPECT_TRUE(first_broken_rule(two_box_offices(10)).description.contains("together"));
+  EXPECT_EQ(first_broken_rule(two_box_offices(5)).description, "");
 }
 
 TEST(FuzzedEffects, ASubscriberMustBecomeFreshAgain) {

@@ -18,7 +18,8 @@ std::vector<core::Weakness> hazards_of(const System& system) {
 std::vector<ClonePtr<EffectCheck>> make_effect_checks(const System& system) {
   std::vector<ClonePtr<EffectCheck>> checks;
   for (const Rule& rule : system.rules)
-    if (rule.type != Rule::Type::max_lag) checks.emplace_back(std::make_unique<RuleCheck>(rule));
+    if (rule.type != Rule::Type::max_lag)
+      checks.emplace_back(std::make_unique<RuleCheck>(rule, system));
   for (const core::Weakness hazard : hazards_of(system))
     checks.emplace_back(make_hazard_check(hazard));
   return checks;

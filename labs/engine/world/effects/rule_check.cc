@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "labs/engine/world/effects/hazard_checks.h"
 #include "labs/engine/world/effects/initial_value.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -59,9 +60,12 @@ std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
   if (step.group.kind->has_local_store ||
       step.group.kind->descriptor.operations.contains(core::Function::statements))
     for (const core::Effects::KeyFactRecord& fact : effects.facts)
-      on_stored(step.group, core::decode<core::KeyFact>(effects.view(fact.begin, fact.end)));
-  for (const core::ActionFact& action : effects.actions)
+      on_stored(step, core::decode<core::KeyFact>(effects.view(fact.begin, fact.end)));
+  for (const core::ActionFact& action : effects.actions) {
     if (action.type == core::ActionFact::Type::read_back) on_read_back(action);
+    if (action.type == core::ActionFact::Type::accumulated) split_counts_.on_added(action);
+  }
+  check_totals(step.now);
 
   if (has_stopped_)
     return Finding{step.node, "A number is too large to check \"" + name() + "\" any longer."};
@@ -89,6 +93,7 @@ std::optional<EffectCheck::Finding> RuleCheck::after(const Step& step) {
 
 void RuleCheck::on_invocation(const core::Invocation& call) {
   std::optional<std::string>& tally = requests_[call.id];
+  if (!rule_.needs_final_values()) split_counts_.on_request(call.id);
   if (!is_request_to(rule_.endpoint, call)) return;
   tally = rule_.is_per_key ? call.key : "";
   ++tallies_[*tally].offered;
@@ -101,7 +106,8 @@ void RuleCheck::on_completion(const core::Completion& result) {
     ++tallies_[*request.mapped()].served;
 }
 
-void RuleCheck::on_stored(const Group& store, const core::KeyFact& fact) {
+void RuleCheck::on_stored(const Step& step, const core::KeyFact& fact) {
+  const Group& store = step.group;
   if (fact.proposed || fact.key.empty() || !strings::to_lower(fact.key).starts_with(rule_.prefix))
     return;
   const std::optional<std::int64_t> number = stored_number(fact.value);
@@ -118,7 +124,12 @@ void RuleCheck::on_stored(const Group& store, const core::KeyFact& fact) {
   largest_step_ = std::max(largest_step_, value.step);
   if (value.final != number) value.final.reset();
   if (rule_.type == Rule::Type::exactly_once) check_doubling(value);
-  if (!rule_.needs_final_values()) check_bound(value, change);
+  if (rule_.needs_final_values()) return;
+  check_bound(value, change);
+  split_counts_.on_stored(step, fact.key, *number);
+  if (const auto total = split_counts_.total_of(fact.key);
+      total && is_beyond_bound(total->sum) && !suspect_total_)
+    suspect_total_ = {fact.key, step.now + kGracePeriod};
 }
 
 void RuleCheck::on_read_back(const core::ActionFact& read) {
@@ -132,19 +143,24 @@ void RuleCheck::on_read_back(const core::ActionFact& read) {
 
 void RuleCheck::check_bound(const Value& value, std::int64_t change) {
   const bool is_upper = rule_.type == Rule::Type::at_most;
-  const auto is_beyond = [&](std::int64_t number) {
-    return is_upper ? number > rule_.amount : number < rule_.amount;
-  };
   // A replica that replays its log seems to jump back, which says nothing about the bound.
   if (change != 0 && (change > 0) == is_upper && std::abs(change) <= value.step) {
     const std::int64_t steps = std::abs(rule_.amount - value.initial) / value.step;
-    has_met_bound_[{value.store, std::to_string(steps).size()}] |= is_beyond(value.latest + change);
+    has_met_bound_[{value.store, std::to_string(steps).size()}] |=
+        is_beyond_bound(value.latest + change);
     is_exercised_ =
         std::ranges::all_of(has_met_bound_, [](const auto& store) { return store.second; });
   }
-  if (is_beyond(value.latest) && violation_.empty())
-    violation_ = "`" + value.key + "` reaches " + std::to_string(value.latest) + ", but must be " +
-                 (is_upper ? "at most " : "at least ") + std::to_string(rule_.amount) + ".";
+  if (is_beyond_bound(value.latest) && violation_.empty())
+    violation_ = bound_text(value.key, value.latest, "");
+}
+
+void RuleCheck::check_totals(core::Time now) {
+  if (!suspect_total_ || now < suspect_total_->second) return;
+  const std::string key = std::exchange(suspect_total_, std::nullopt)->first;
+  if (const auto total = split_counts_.total_of(key);
+      total && is_beyond_bound(total->sum) && violation_.empty())
+    violation_ = bound_text(key, total->sum, " " + total->places + " together");
 }
 
 void RuleCheck::check_doubling(Value& value) {
@@ -195,6 +211,13 @@ std::vector<std::string> RuleCheck::unread_keys() const {
 
 std::string RuleCheck::keys_text(const std::string& tally) const {
   return "`" + rule_.prefix + (rule_.is_per_key ? tally : "*") + "`";
+}
+
+std::string RuleCheck::bound_text(const std::string& key, std::int64_t number,
+                                  const std::string& where) const {
+  return "`" + key + "` reaches " + std::to_string(number) + where + ", but must be " +
+         (rule_.type == Rule::Type::at_most ? "at most " : "at least ") +
+         std::to_string(rule_.amount) + ".";
 }
 
 std::string RuleCheck::sum_text(std::int64_t change) const {

@@ -8,13 +8,14 @@
 #include <map>
 
 #include "labs/engine/world/effects/effect_check.h"
+#include "labs/engine/world/effects/split_counts.h"
 #include "mechanisms/core/key_fact.h"
 
 namespace world {
 
 class RuleCheck final : public EffectCheck {
  public:
-  explicit RuleCheck(Rule rule) : rule_(std::move(rule)) {}
+  RuleCheck(Rule rule, const System& system) : rule_(std::move(rule)), split_counts_(system) {}
 
   std::unique_ptr<EffectCheck> clone() const override { return std::make_unique<RuleCheck>(*this); }
   std::string name() const override { return rule_.text(); }
@@ -38,14 +39,20 @@ class RuleCheck final : public EffectCheck {
 
   void on_invocation(const core::Invocation& call);
   void on_completion(const core::Completion& result);
-  void on_stored(const Group& store, const core::KeyFact& fact);
+  void on_stored(const Step& step, const core::KeyFact& fact);
   void on_read_back(const core::ActionFact& read);
   void check_bound(const Value& value, std::int64_t change);
+  void check_totals(core::Time now);
   void check_doubling(Value& value);
   void check_final_values();
   // Returns what has been wrong for the whole period, or nothing.
   std::string end_period();
 
+  bool is_beyond_bound(std::int64_t number) const {
+    return rule_.type == Rule::Type::at_most ? number > rule_.amount : number < rule_.amount;
+  }
+  std::string bound_text(const std::string& key, std::int64_t number,
+                         const std::string& where) const;
   std::int64_t toward_effect(std::int64_t change) const {
     return rule_.amount > 0 ? change : -change;
   }
@@ -65,6 +72,9 @@ class RuleCheck final : public EffectCheck {
   // For the values that move toward the bound. One stands for those of its store that began about as many
   // steps away, which is to say that this number has as many digits.
   std::map<std::pair<std::string, std::size_t>, bool> has_met_bound_;
+  SplitCounts split_counts_;
+  // A key whose total is beyond the bound, and when that becomes a violation. By then a mirror has shown itself.
+  std::optional<std::pair<std::string, core::Time>> suspect_total_;
   std::int64_t sum_change_ = 0, largest_step_ = 0;  // Over all values.
   core::Time period_end_{};                         // Time::max() after an alert.
   bool was_balanced_ = true;  // At some moment of this period, open requests could explain the sum.
