@@ -17,7 +17,6 @@ namespace {
 
 using Type = Weakness::Type;
 
-constexpr double kComfortable = 0.6;  // Utilization.
 constexpr double kFullDisk = 0.995;
 
 // Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
@@ -167,7 +166,8 @@ std::string describe_wait(const world::System& system, const world::Group& calle
 }
 
 // By Little's law, its own work explains only so many busy workers. The others are held during a call.
-std::string describe_held_workers(const LoadResult& load) {
+// Returns the group that they wait for, or null if most are not held.
+const world::Group* holder_of_workers(const LoadResult& load) {
   world::Group group = *load.system.find(load.busiest.group);
   std::map<std::string, core::Duration> handlers;
   core::Duration longest{};
@@ -183,9 +183,25 @@ std::string describe_held_workers(const LoadResult& load) {
   const world::Group& hop = slowest_hop(load, group, /*counts_failures=*/false);
   if (load.busiest.resource != core::Resource::workers || rate == 0 || 2 * working >= workers ||
       hop.name == group.name)
-    return "";
-  return " Most of those workers wait for " + awaited(hop) + "." +
-         describe_wait(load.system, group, hop);
+    return nullptr;
+  return &hop;
+}
+
+// More workers only wait with the others if what they wait for is busy itself.
+Cause with_held_workers(Cause cause, const LoadResult& load) {
+  const world::Group* const hop = holder_of_workers(load);
+  if (hop == nullptr) return cause;
+  const Busiest callee = busiest_in(load.outcome, hop->name);
+  const bool is_busy = callee.utilization > kQueuesUp;
+  cause.weakness.sentence +=
+      " Most of those workers wait for " + awaited(*hop) +
+      (is_busy ? ", which keeps its " + core::text(callee.resource) + " " +
+                     wording::percent(callee.utilization) + " busy."
+               : ".") +
+      describe_wait(load.system, *load.system.find(load.busiest.group), *hop);
+  if (is_busy) cause.suspects.push_back(hop->name);
+  else cause.needs_workers = !hop->contract.offer.is_lock();
+  return cause;
 }
 
 // Those that do not wait for any other group, so that they need more room whatever else is done.
@@ -227,10 +243,14 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
       .needs_workers = true};
 }
 
-// A leader is meant to be busier than its followers.
-bool is_hot_spot(const LoadResult& load) {
-  return load.busiest.group_utilization < std::min(kComfortable, 0.7 * load.busiest.utilization) &&
-         load.system.find(load.busiest.group)->kind->works;
+// Empty unless that key explains at least half of what the hot node has to do.
+std::string describe_hot_key(const LoadResult& load) {
+  const auto& [key, share] = load.hottest_key;
+  const Busiest& busiest = load.busiest;
+  const auto nodes = static_cast<double>(load.system.find(busiest.group)->count);
+  if (2 * share * nodes * busiest.group_utilization < busiest.utilization) return "";
+  return " " + wording::percent(share) + " of the requests are for the key " + wording::group(key) +
+         ", and more nodes would not share those.";
 }
 
 Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) {
@@ -239,16 +259,18 @@ Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) 
   const std::string resource = busiest.resource == core::Resource::network
                                    ? "a link or the network card"
                                    : "the " + core::text(busiest.resource);
-  return {.weakness = {is_hot ? Type::hot_spot : Type::bottleneck, busiest.group,
-                       "The slowest requests queue for " + resource + " of " +
-                           (is_hot ? "one node of " : "") + wording::group(busiest.group) +
-                           ", which is " + wording::percent(busiest.utilization) + " busy" +
-                           (is_hot ? ", while the group is " +
-                                         wording::percent(busiest.group_utilization) + " busy."
-                                   : ".") +
-                           breakdown + describe_held_workers(load),
-                       load.point.run},
-          .growth = busiest.utilization / 0.45};
+  const Cause cause{
+      .weakness = {is_hot ? Type::hot_spot : Type::bottleneck, busiest.group,
+                   "The slowest requests queue for " + resource + " of " +
+                       (is_hot ? "one node of " : "") + wording::group(busiest.group) +
+                       ", which is " + wording::percent(busiest.utilization) + " busy" +
+                       (is_hot ? ", while the group is " +
+                                     wording::percent(busiest.group_utilization) + " busy."
+                               : ".") +
+                       describe_hot_key(load) + breakdown,
+                   load.point.run},
+      .growth = busiest.utilization / 0.45};
+  return with_held_workers(cause, load);
 }
 
 // Its callee has room, or that would be the cause.
@@ -481,7 +503,7 @@ Cause diagnose_overload(const LoadResult& load) {
     return {.weakness = {Type::hot_spot, busiest.group,
                          at + full_resource(busiest, "one node of " + name) +
                              ", while the group is " + wording::percent(busiest.group_utilization) +
-                             " busy.",
+                             " busy." + describe_hot_key(load),
                          run}};
   // It takes a reason why users fail who do not wait for that group, such as a queue that is full.
   const bool is_awaited = groups_that_users_wait_for(load.system).contains(busiest.group);
@@ -489,13 +511,14 @@ Cause diagnose_overload(const LoadResult& load) {
       .weakness = {Type::bottleneck, busiest.group,
                    at + full_resource(busiest, name) +
                        (fails ? ", and " + load.failures.clause() : "") +
-                       wording::because(fails && !is_awaited ? load.failures.requests.reason : "") +
-                       describe_held_workers(load),
-                   run},
-      .suspects = other_saturated_groups(load)};
+                       wording::because(fails && !is_awaited ? load.failures.requests.reason : ""),
+                   run}};
+  cause = with_held_workers(cause, load);
   if (fails && load.point.waits_grow) cause.weakness.sentence += " Its queue is still growing.";
-  for (const std::string& other : cause.suspects)
+  for (const std::string& other : other_saturated_groups(load)) {
     cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
+    cause.suspects.push_back(other);
+  }
   cause.may_be_storm = amplification(load) >= 1.5;
   if (cause.may_be_storm)
     cause.weakness.sentence += " Retries make its load " +

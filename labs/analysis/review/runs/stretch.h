@@ -10,6 +10,7 @@ namespace review {
 
 inline constexpr double kSaturated = 0.98, kNearlyFull = 0.9;  // Utilization.
 inline constexpr double kQueuesUp = 0.7;  // Above this one, a queue decides the tail.
+inline constexpr double kComfortable = 0.6;
 inline constexpr double kMaxFailedShare = 0.01;
 
 // By their name in a sentence: "requests" for all, "`checkout` requests", "writes".

@@ -242,6 +242,11 @@ double tolerated_share(const Design& design) {
   return std::min(1 / requests_for(design, 1), 1 - design.requirements.availability.value_or(0));
 }
 
+bool is_hot_spot(const LoadResult& load) {
+  return load.busiest.group_utilization < std::min(kComfortable, 0.7 * load.busiest.utilization) &&
+         load.system.find(load.busiest.group)->kind->works;
+}
+
 double fullest_queue(const LoadResult& load) {
   return std::min(
       std::max({load.busiest.utilization, load.lock.utilization, load.pool.utilization}),
@@ -504,6 +509,8 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.key_skew = skew;
+  if (!is_good(all.point, design) && is_hot_spot(all))
+    all.hottest_key = find_hottest_key(experiment);
   all.unbilled = unbilled;
   all.settled = settled;
   all.slow_job = find_slow_job(experiment, all.jobs, began);

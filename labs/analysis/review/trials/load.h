@@ -35,6 +35,7 @@ struct LoadResult {
   std::string unbilled{};               // Messages that have outlasted the run: "for `mail`".
   ActionCounts actions{};
   KeySkew key_skew{};
+  HottestKey hottest_key{};  // If it is not good, and one node is far busier than its group.
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
   std::map<core::Duration, double> periodic_failures{};
   outcome::Outcome worst_job{};  // The stretch with a timer in which most requests have failed.
@@ -49,6 +50,8 @@ struct LoadResult {
 
 // Whether it holds the load, and is fast enough.
 bool is_good(const LoadPoint& point, const Design& design);
+// Whether one node is far busier than its group. A leader is meant to be busier than its followers.
+bool is_hot_spot(const LoadResult& load);
 // The highest utilization of a node, a lock or a pool.
 double fullest_queue(const LoadResult& load);
 // Once a queue is too long, it stays so for a while, and so its failures say less than their number suggests.

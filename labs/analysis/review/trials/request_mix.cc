@@ -94,6 +94,21 @@ std::map<std::string, KeySample> sample_keys(Experiment experiment) {
   return samples;
 }
 
+HottestKey find_hottest_key(const Experiment& warm) {
+  const std::map<std::string, KeySample> samples = sample_keys(warm);
+  double rate = 0;
+  std::map<std::string, double> rates;  // By key.
+  for (const auto& [users, sample] : samples) {
+    const double own = offered_rate(*warm.system().find(users));
+    rate += own;
+    for (const std::string& key : sample.keys) rates[key] += own / sample.size();
+  }
+  if (rate == 0) return {};
+  const auto hottest =
+      std::ranges::max_element(rates, {}, [](const auto& entry) { return entry.second; });
+  return {hottest->first, hottest->second / rate};
+}
+
 KeySkew measure_key_skew(const Experiment& warm) {
   const auto grows = [](const DataUse& use) {
     return use.writes() && mentions(use.key + use.cell_key + use.shard_key, "{key}") &&

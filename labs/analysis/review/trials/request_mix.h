@@ -20,6 +20,12 @@ struct KeySample {
 // By group of users, however seldom it sends.
 std::map<std::string, KeySample> sample_keys(Experiment experiment);
 
+struct HottestKey {
+  std::string key{};
+  double share = 0;  // Of all requests.
+};
+HottestKey find_hottest_key(const Experiment& warm);
+
 struct KeySkew {
   double hottest_share = 0;    // Of the users' requests.
   double same_key_chance = 0;  // For two of them.

@@ -59,6 +59,18 @@ TEST(NamedCause, IsWhatBusyWorkersWaitFor) {
   EXPECT_FALSE(program::has(summary_of(busy), "wait for")) << summary_of(busy);
 }
 
+TEST(NamedCause, DecidesWhetherHeldWorkersGetCompanyOrTheirCalleeGetsRoom) {
+  const std::string bank = service("bank", "settings.workers = 200, on.charge = 'wait 300ms'");
+  const std::string idle = summary_of(quick_review(
+      small_design("", api("on.pay = 'bank.charge; work 1ms'") + bank, {}), /*tries_fixes=*/true));
+  EXPECT_TRUE(idle.contains("Fix: Give each node of `api`")) << idle;
+  const std::string slow_disk =
+      "{ name = 'api', kind = 'service', settings.workers = 1, on.view = 'db.get; work 1ms' }, "
+      "{ name = 'db', kind = 'database', data = '800GB', machine.page_read = '10ms' }";
+  EXPECT_TRUE(ends_as(Status::missed, "wait for `db`, which keeps its disk",
+                      small_design("keys.count = 100000", slow_disk, {})));
+}
+
 TEST(NamedCause, IsAFullPoolAndNotTheIdleCalleeBehindIt) {
   const std::string groups =
       api("settings.workers = 200, on.view = 'rates.quote', settings.to.rates = { use_bulkhead = "
@@ -99,6 +111,25 @@ TEST(NamedCause, IsOneHotShardAndNotItsGroup) {
                                                "shards = 4, count = 1, settings.workers = 1, "
                                                "on.find-one = 'work exponential(5ms)'"),
                                    {{"load", "220/s"}, {"latency", "p99 < 60ms"}})));
+}
+
+TEST(NamedCause, IsAHotKeyOnlyIfThatExplainsTheHotNode) {
+  const auto design = [](const std::string& key, const std::string& users, Entries requirements) {
+    return small_design(users,
+                        api("settings.workers = 100, on.view = 'index.find-one " + key + "'") +
+                            service("index",
+                                    "shards = 4, count = 1, settings.workers = 1, "
+                                    "on.find-one = 'work exponential(5ms)'"),
+                        requirements);
+  };
+  const std::string skewed = "keys = { count = 1000, skew = 1.4 }";
+  for (const Entries& requirements :
+       {Entries{{"load", "500/s"}}, Entries{{"load", "220/s"}, {"latency", "p99 < 60ms"}}})
+    EXPECT_TRUE(ends_as(Status::missed, "% of the requests are for the key `k000`",
+                        design("{key}", skewed, requirements)));
+  const std::string summary = summary_of(
+      quick_review(design("all", "keys = { count = 1000, skew = 0 }", {{"load", "500/s"}})));
+  EXPECT_TRUE(summary.contains("one node of `index`") && !summary.contains("the key")) << summary;
 }
 
 // In M/M/10 at 90 %, the requests at the 99th percentile have spent 52 % of their time in the queue.
