@@ -370,10 +370,12 @@ Doubt gap_in_penalized_draws(Runner& runner, const Design& design, double allowe
   const std::optional<LoadResult> load =
       run_with_slow_draws(runner, design, seconds(penalty.time()) / allowed);
   if (!load || load->outcome.all.failed_share() < kMoreThanTheDraws) return {};
-  return {"But when a random time is as long as it gets in a long run, requests fail for all of " +
-              wording::group(penalty.full_name()) +
-              ". Shorten that time, or let it take several failures.",
-          load->point.run};
+  return {
+      "But in a long run, a random time is sometimes so long that a call fails. Other requests "
+      "then fail too, for as long as " +
+          wording::group(penalty.full_name()) +
+          " says. Shorten that time, or let it take several failures.",
+      load->point.run};
 }
 
 }  // namespace review
