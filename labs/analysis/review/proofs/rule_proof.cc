@@ -33,6 +33,20 @@ BlindSpot explain_overtaking(const DataUse& use) {
                  "Use a store with snapshot isolation or better.");
 }
 
+// A caller can pass what it has looked up as the key or the value. That has the same pattern as the handler's own
+// result, although it may be another key.
+bool may_confuse_lookups(const AtomicStep& step) {
+  const auto is_looked_up = [](const KeyChange& change) {
+    return mentions(without_placeholders(change.key.pattern, kOfRequest), "{");
+  };
+  const std::string text = format_action(step.use.action);
+  const int sources = mentions(text, "{key}") + mentions(text, "{value}") +
+                      (mentions(text, "{result}") || mentions(text, "{item}"));
+  return step.use.is_in_transaction() && sources > 1 && step.checks > 0 &&
+         std::ranges::count_if(step.use.path, &Hop::is_of_handler) > 1 &&
+         std::ranges::any_of(step.changes, is_looked_up);
+}
+
 // Users who call a store send the same few kinds of requests all the time, and a search meets them all.
 // But their transactions are only as sound as the store, and one bad commit may take a rare fault.
 std::optional<BlindSpot> gap_in_stores(const AtomicSteps& steps) {
@@ -91,6 +105,11 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
   if (auto gap = gap_between_versions(versions)) return gap;
   if (const auto step = std::ranges::find_if(steps, can_be_overtaken); step != steps.end())
     return explain_overtaking(step->use);
+  if (const auto step = std::ranges::find_if(steps, may_confuse_lookups); step != steps.end())
+    return spot_at(step->use,
+                   "has a transaction whose keys may come from several lookups, so it may check "
+                   "one key and change another",
+                   "Look them all up in that handler, or name the same key in both places.");
   for (const AtomicStep& step : steps)
     if (step.changes.size() > 1)
       if (auto split = split_commit(*step.use.store)) return split;

@@ -463,6 +463,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-of-random-length-takes-the-only-worker", "", "or longer ones"},
     {"two-jobs-meet-by-chance", "", "more jobs at once"},
     {"batches-hide-the-knee", "", "nearer to its limit than it looks"},
+    {"two-lookups-name-two-accounts", "", "may check one key and change another"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
