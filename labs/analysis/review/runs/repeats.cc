@@ -7,6 +7,8 @@
 namespace review {
 namespace {
 
+constexpr char kHedging[] = "hedge.on=true";  // Of every connection.
+
 bool tries_once(const world::Group& caller, const world::Group& callee) {
   const core::SettingValues::value_type single{
       world::connection_prefix(callee.name) + kAttemptsSetting, "1"};
@@ -43,6 +45,14 @@ bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
   });
 }
 
+// A get may be sent twice, although the handler that it reaches may write.
+bool is_hedged(const std::vector<Hop>& path, std::size_t index) {
+  const Hop& hop = path[index];
+  return index + 1 < path.size() && path[index + 1].request == handlers::kRead &&
+         hop.caller != nullptr && hop.callee != nullptr &&
+         has_any_setting(*hop.caller, *hop.callee, kHedging);
+}
+
 }  // namespace
 
 std::vector<std::size_t> repeats_of(const world::System& system, const std::vector<Hop>& path) {
@@ -50,7 +60,8 @@ std::vector<std::size_t> repeats_of(const world::System& system, const std::vect
   std::vector<std::size_t> lengths;
   for (std::size_t i = 0; i < path.size(); ++i)
     if (!path[i].is_awaited || path[i].is_manifold || is_retried(path[i], settings) ||
-        is_retried_by_sidecar(system, path[i]) || is_retried_unnoticed(path[i]))
+        is_retried_by_sidecar(system, path[i]) || is_retried_unnoticed(path[i]) ||
+        is_hedged(path, i))
       lengths.push_back(i + 1);
   return lengths;
 }

@@ -464,6 +464,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"two-jobs-meet-by-chance", "", "more jobs at once"},
     {"batches-hide-the-knee", "", "nearer to its limit than it looks"},
     {"two-lookups-name-two-accounts", "", "may check one key and change another"},
+    {"hedged-read-counts-its-view", "", "changes `views` again"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
