@@ -149,9 +149,10 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
     const auto reads_it = [&](const DataUse& read) { return read.reads() && read.meets(write); };
     if (!write.writes() || std::ranges::none_of(uses, reads_it)) continue;
     std::optional<BlindSpot> loss = loss_in_brokers(system, write);
-    if (!loss && required > Consistency::eventual) loss = loss_in_buffers(write);
-    if (!loss && (required > Consistency::eventual || write.is_sent_as_message()))
-      loss = loss_in_failover(system, write.path.back());
+    // A lost write only takes a key back to an older value, unless that key is the copy of another.
+    const bool must_arrive = required > Consistency::eventual || write.is_sent_as_message();
+    if (!loss && must_arrive) loss = loss_in_buffers(write);
+    if (!loss && must_arrive) loss = loss_in_failover(system, write.path.back());
     if (!loss && write.is_sent_as_message()) loss = loss_of_original(system, uses, write);
     if (loss) return loss;
   }

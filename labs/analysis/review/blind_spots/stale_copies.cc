@@ -57,11 +57,12 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   });
 }
 
-bool overwrites_from_message(const DataUse& write) {
-  return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
-         write.function == core::Function::put && !write.is_volatile() &&
-         (write.is_rewritten || (!write.has_private_key() && mentions(write.value, "{"))) &&
-         !(write.is_marked() && write.arrives_in_order());
+// A log keeps the order only of messages with the same key.
+bool is_partitioned_by_row(const DataUses& uses, const DataUse& write) {
+  return std::ranges::all_of(uses, [&](const DataUse& message) {
+    return message.function != core::Function::send ||
+           message.shared_hops(write) < message.path.size() || follows_from(message.key, write.key);
+  });
 }
 
 bool reads_changing_key(const DataUses& uses, const DataUse& read) {
@@ -341,12 +342,27 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
   return std::nullopt;
 }
 
+bool overwrites_from_message(const DataUse& write) {
+  return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
+         write.function == core::Function::put && !write.is_volatile() &&
+         (write.is_rewritten || (!write.has_private_key() && mentions(write.value, "{"))) &&
+         !(write.is_marked() && write.arrives_in_order());
+}
+
 const world::Group* group_that_can_overtake(const DataUse& write) {
   if (!overwrites_from_message(write)) return nullptr;
   const auto sent = std::ranges::find(write.path, false, &Hop::is_awaited);
   for (const Hop& hop : std::span(sent + 1, write.path.end()))
-    if (hop.is_of_handler && hop.caller->shard_size() > 1) return hop.caller;
-  return write.service->shard_size() > 1 ? write.service : nullptr;
+    if (hop.caller->shard_size() > 1 && !hop.caller->contract.offer.is_topic() &&
+        (hop.is_of_handler || !hop.caller->kind->has_local_store))
+      return hop.caller;
+  if (write.service->shard_size() > 1) return write.service;
+  // Without a leader, a node that wakes up takes an old attempt for the newest write.
+  const world::Group& store = *write.store;
+  return store.kind->has_local_store && store.copies() > 1 && store.kind->leading_role.empty() &&
+                 !guarantees(store, core::Property::linearizable)
+             ? &store
+             : nullptr;
 }
 
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required) {
@@ -371,12 +387,14 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
              (other.timing == DataUse::Timing::awaited ||
               (other.function != core::Function::add && !other.meets(write)));
     };
-    if ((group_that_can_overtake(write) != nullptr || !write.arrives_in_order()) &&
-        std::ranges::any_of(uses, is_other_copy) && std::ranges::none_of(uses, repairs))
-      return spot_at(write,
-                     "overwrites a newer " + wording::group(write.key) +
-                         " for good if an old message is held up",
+    if (std::ranges::none_of(uses, is_other_copy) || std::ranges::any_of(uses, repairs)) continue;
+    const std::string clause = "overwrites a newer " + wording::group(write.key) +
+                               " for good if an old message is held up";
+    if (group_that_can_overtake(write) != nullptr || !write.arrives_in_order())
+      return spot_at(write, clause,
                      "Let a timer write it again, or send it only through logs and single nodes.");
+    if (!is_partitioned_by_row(uses, write))
+      return spot_at(write, clause, "Give its messages the key of that row.");
   }
   return std::nullopt;
 }

@@ -34,6 +34,8 @@ std::optional<BlindSpot> copy_of_stale_read(const world::System& system, Consist
 // A search seldom leaves a copy behind for good, since a later write or a hint makes up for it.
 std::optional<BlindSpot> store_without_repair(const world::System& system, Consistency required);
 
+// Whether a message makes it replace a value that other messages change too.
+bool overwrites_from_message(const DataUse& write);
 // A node that has paused with a message makes its write after a peer has made a later one, and no broker can
 // stop that (Kleppmann, How to do distributed locking, 2016).
 // This is the first group with several nodes between the message and that write. Null if there is none.

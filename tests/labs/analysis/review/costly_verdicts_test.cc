@@ -464,6 +464,10 @@ const KnownDesign kCostlyDesigns[] = {
     {"two-jobs-meet-by-chance", "", "more jobs at once"},
     {"batches-hide-the-knee", "", "nearer to its limit than it looks"},
     {"two-lookups-name-two-accounts", "", "may check one key and change another"},
+    {"view-behind-a-write-back-cache", "consistency", "Let it write through"},
+    {"indexer-behind-two-proxies", "consistency", "lb-1 paused"},
+    {"view-in-a-multi-leader-store", "consistency", "view-1 paused"},
+    {"events-partitioned-by-author", "", "Give its messages the key of that row"},
     {"hedged-read-counts-its-view", "", "changes `views` again"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
