@@ -329,6 +329,8 @@ std::string scope_of_consistency(const Design& design, std::size_t runs) {
       design.requirements.consistency == Consistency::eventual && !ttls.empty())
     scope += " A value in " + wording::group(ttls.back().group) + " may be stale for " +
              wording::time(ttls.back().length) + ".";
+  const DataUses uses = trace_data(design.system);
+  if (std::ranges::any_of(uses, overwrites_from_message)) scope += premise_of_relays(design.system);
   return scope + premise_of_scans(design.system);
 }
 

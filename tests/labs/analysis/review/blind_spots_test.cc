@@ -434,6 +434,19 @@ TEST(Premises, SayThatAScanIsCutShort) {
   EXPECT_EQ(premise("member:{key}:"), "");
 }
 
+TEST(Premises, SayThatNothingFencesARelay) {
+  const auto premise = [](const std::string& relay) {
+    return premise_of_relays(
+        small_design("",
+                     api("on.edit = 'db.put; log.publish edited via outbox'") + relay +
+                         "{ name = 'db', kind = 'database' }, { name = 'log', kind = 'broker' }",
+                     {})
+            .system);
+  };
+  EXPECT_TRUE(premise("").contains("a node of `db-relay` wakes"));
+  EXPECT_EQ(premise("{ name = 'db-relay', kind = 'relay', count = 1, to = ['db', 'log'] }, "), "");
+}
+
 TEST(Premises, SayThatABoundIsForEachKey) {
   const auto premise = [](const std::string& key) {
     return premise_of_bound(with_store("on.buy = 'db.add " + key + " limit 10'"),
