@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/growth/filled_keys.h"
+#include "labs/analysis/review/growth/full_caches.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
@@ -283,41 +284,6 @@ std::string spread_over_data(const Design& design, world::System& system) {
   return gap;
 }
 
-// Values that have grown for a week leave room for fewer entries.
-std::string crowd_caches(const Design& design, const LoadResult& usual, world::System& system) {
-  const world::System loaded = system_under_load(design, design.requirements.load);
-  const DataUses uses = trace_data(loaded, usual.actions);
-  const Inflows inflows = inflows_with_peak(uses, /*key_share=*/0, design.requirements);
-  std::string gap;
-  for (world::Group& cache : system.groups) {
-    const core::DataSettings& names = cache.kind->descriptor.data;
-    if (!cache.contract.has_cache || names.cache_bytes.empty()) continue;
-    double size = 0, total = 0;
-    for (const DataUse& read : uses) {
-      if (!read.reads() || !(read.is_cached || read.service->name == cache.name ||
-                             read.action.via == cache.name || read.action.group == cache.name))
-        continue;
-      size = std::max(size, grown_bytes(uses, inflows, read, usual.key_skew.same_key_chance));
-      if (!read.has_new_keys())
-        total += grown_bytes(uses, inflows, read, 0) * variants_of(read.key, *read.origin);
-    }
-    const double limit = number_of(cache, names.cache_bytes),
-                 entries = number_of(cache, names.cache_entries);
-    const double room =
-        limit > 0 ? limit : static_cast<double>(loaded.machine_of(*loaded.find(cache.name)).memory);
-    if (room <= 1 || total <= room || (entries > 0 && entries * size < 1.1 * room)) continue;
-    const auto fitting = static_cast<std::uint64_t>(room / size);
-    // No entries would mean no limit, so a cache in which nothing fits gets a single byte.
-    if (fitting == 0) change_settings(cache, {{std::string(names.cache_bytes), "1"}});
-    else change_settings(cache, {{std::string(names.cache_entries), std::to_string(fitting)}});
-    gap = "But values grow to " + strings::format_bytes(size) + " in a week. Each node of " +
-          wording::group(cache.name) + " then has room for " +
-          strings::format_integer(fitting, "value") +
-          ", and this is no longer met. Give it more room, or keep the values short.";
-  }
-  return gap;
-}
-
 // Stores are preloaded, which stands for the writes of the past. But a cache cannot keep a key that nothing writes.
 std::string remove_unwritten_keys(const Design& design, world::System& system) {
   if (design.requirements.data_bytes > 0 || cache_lifetimes(system).empty()) return "";
@@ -460,6 +426,7 @@ void add_later_states(const Design& design, const LoadResult& usual, const Branc
                      lengthen_jobs(system),
                      spread_over_data(design, system),
                      crowd_caches(design, usual, system),
+                     fill_caches(design, system),
                      empties_stores ? remove_unwritten_keys(design, system) : ""};
     std::erase(gaps, "");
     const std::string gap = strings::join(gaps, " ");

@@ -464,6 +464,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"two-jobs-meet-by-chance", "", "more jobs at once"},
     {"batches-hide-the-knee", "", "nearer to its limit than it looks"},
     {"two-lookups-name-two-accounts", "", "may check one key and change another"},
+    {"old-editions-fill-the-cache", "", "no longer read will fill `redis`"},
     {"view-behind-a-write-back-cache", "consistency", "Let it write through"},
     {"indexer-behind-two-proxies", "consistency", "lb-1 paused"},
     {"view-in-a-multi-leader-store", "consistency", "view-1 paused"},

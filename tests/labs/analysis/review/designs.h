@@ -76,8 +76,8 @@ inline Design design_in(const std::string& name) {
     throw std::invalid_argument(std::to_string(files.size()) + " designs are called " + name);
   Design design = read_design("known", program::text_of(files[0]));
   // The other flaws must be found even where they would show only after the soak.
-  if (const auto folder = files[0].parent_path().filename();
-      folder != "soak" && folder != "sound" && folder != "chance" && folder != "jobs")
+  if (constexpr std::array kWithSoak{"soak", "sound", "chance", "jobs", "aftermath"};
+      !std::ranges::contains(kWithSoak, files[0].parent_path().filename().string()))
     design.assumptions.soak_events = 0;
   return design;
 }
