@@ -340,11 +340,12 @@ bool remove_stock_checks(handlers::Action& action, bool may_open) {
 
 // Such as a key that serves as a lock. It is in short supply only because others hold it for a moment.
 bool is_given_back(const DataUses& uses, const ActionId& claim) {
-  const auto taken = std::ranges::find(uses, claim, &DataUse::step);
-  return taken != uses.end() && std::ranges::any_of(uses, [&](const DataUse& use) {
-           return use.function == core::Function::del && use.key == taken->key &&
-                  !use.is_conditional && taken->precedes(use);
-         });
+  for (const DataUse& taken : uses)
+    for (const DataUse& use : uses)
+      if (taken.step == claim && taken.writes() && use.function == core::Function::del &&
+          use.key == taken.key && !use.is_conditional && taken.precedes(use))
+        return true;
+  return false;
 }
 
 // Nearly every run stops there, but another step changes the key, as when a waiting list opens once all is sold.

@@ -463,6 +463,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-of-random-length-takes-the-only-worker", "", "or longer ones"},
     {"two-jobs-meet-by-chance", "", "more jobs at once"},
     {"batches-hide-the-knee", "", "nearer to its limit than it looks"},
+    {"sold-out-items-are-delisted-slowly", "", "behind. But many requests were declined"},
     {"two-lookups-name-two-accounts", "", "may check one key and change another"},
     {"old-editions-fill-the-cache", "", "no longer read will fill `redis`"},
     {"view-behind-a-write-back-cache", "consistency", "Let it write through"},
