@@ -21,6 +21,17 @@ std::optional<Impact> long_outage_at(Experiment experiment, const Baseline& base
   return impact;
 }
 
+// Few requests meet a fault under a light load. Luck may spare them all, or let each retry find another node.
+std::optional<Impact> errors_by_chance(const Baseline& baseline, const Fault& fault) {
+  constexpr std::int64_t kMostTries = 24;
+  Experiment moment = *baseline.warm;
+  for (auto tries = std::min(kMostTries, affordable_time(moment) / 10s); tries > 0; --tries) {
+    moment.run_for(3130ms);  // Tries that overlap would meet the same requests.
+    if (std::optional<Impact> impact = long_outage_at(moment, baseline, fault)) return impact;
+  }
+  return std::nullopt;
+}
+
 // An election sometimes takes a second round. The outage should then be longer by only that time, but it may
 // pass a threshold, such as that of a breaker. The survivors pause to bring that about.
 Doubt gap_in_slow_election(const Baseline& baseline, const Fault& fault, core::Duration outage) {
@@ -118,6 +129,7 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
       worse = long_outage_at(moment, baseline, fault);
     }
   }
+  if (!worse && within == 0s) worse = errors_by_chance(baseline, fault);
   if (!worse) return;
   worse->lost_messages = impact.lost_messages;
   worse->detection = impact.detection;

@@ -98,6 +98,10 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
       is_settled = aged->of(where).begun <= 1.1 * expected + 3 * std::sqrt(expected) &&
                    !reads_what_timer_sweeps(trace_data(design.system), where);
     }
+    // A fault is over before it meets a rare step, and `without errors` allows no exception.
+    const auto& survival = design.requirements.survival;
+    if (survival && survival->within == core::Duration{} && count.frequency() < 0.1)
+      is_settled = false;
     if (!is_settled) unsettled.emplace(where, action);
   }
   // A cleanup that always ran would cover for the other steps. It gets its turn in the worst case of this one.

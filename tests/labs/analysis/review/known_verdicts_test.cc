@@ -461,6 +461,7 @@ const KnownDesign kKnownDesigns[] = {
     {"survivors-shed-the-peak", "availability", "99.995"},
     {"timers-messages-wait-for-a-session", "survive", "messages wait at least"},
     {"timer-works-if-a-flag-is-set", "", "While they all pass it"},
+    {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
