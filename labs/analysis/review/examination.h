@@ -40,6 +40,7 @@ class Examination {
   struct Variant {
     std::unique_ptr<Examination> examination{};  // Null if it cannot be run.
     std::string gap{};
+    bool is_only_for_misses = false;
   };
   const std::vector<Variant>& worst_cases();
   // The other runs have the highest peak, and each new version from the start. These are for the rest of the time.

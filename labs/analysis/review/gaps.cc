@@ -413,8 +413,9 @@ Doubt gap_in_later_writes(Examination& examination) {
             measure_briefly(examination.runner(), *grown->design, usual.point.rate);
         !delivers(later))
       return {grown->gap, later.point.run};
-  for (const auto& [variant, gap] : examination.worst_cases())
-    if (variant != nullptr && !delivers(variant->usual())) return {gap, variant->usual().point.run};
+  for (const Examination::Variant& variant : examination.worst_cases())
+    if (variant.examination != nullptr && !delivers(variant.examination->usual()))
+      return {variant.gap, variant.examination->usual().point.run};
   const auto goes_on = [&](const Soak& soak) { return delivers(soak.load); };
   if (delivers(usual) && delivers(examination.peak()) &&
       std::ranges::all_of(examination.soaks(), goes_on) &&
@@ -455,10 +456,10 @@ Doubt gap_in_seeds(Examination& examination, Topic topic) {
 
 // Empty if each of those variants of the design meets the requirement too.
 Doubt gap_in_variants(const std::vector<Examination::Variant>& variants, Topic topic) {
-  for (const auto& [variant, gap] : variants) {
+  for (const auto& [variant, gap, is_only_for_misses] : variants) {
     if (variant == nullptr) return {gap};
     const Verdict verdict = judge(*variant, topic).verdict;
-    if (verdict.status == Status::not_measured) return {gap, verdict.run};
+    if (verdict.status == Status::not_measured && !is_only_for_misses) return {gap, verdict.run};
     if (verdict.status == Status::missed)
       return {gap + " The failed trial reports: \"" + verdict.sentence + "\"", verdict.run};
   }

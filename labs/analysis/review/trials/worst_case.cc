@@ -39,10 +39,24 @@ ActionCounts counts_with_aged_keys(Runner& runner, const Design& design) {
   return experiment.action_counts().since(young);
 }
 
+// By how much a key that this step takes from falls in a second, if it gets at least that share of the requests.
+double drain_of(const DataUses& uses, const DataUse& take, double key_share = 0) {
+  if (take.function != core::Function::add || take.amount() >= 0 || take.has_new_keys()) return 0;
+  double drain = 0;
+  for (const DataUse& use : uses)
+    if (use.function == core::Function::add && use.meets(take))
+      drain -= use.amount() * use.rate * use.reach *
+               std::max(1 / variants_of(use.key, *use.origin), key_share);
+  return drain;
+}
+
 // In time it passes any threshold, however many others have passed that already.
 bool has_drifting_counter(const Design& design, const ActionCounts& measured) {
   const world::System system = system_under_load(design, design.requirements.load);
-  return std::ranges::any_of(inflows_of(trace_data(system, measured)), [](const Inflow& inflow) {
+  const DataUses uses = trace_data(system, measured);
+  const auto falls = [&](const DataUse& take) { return drain_of(uses, take) > 0; };
+  if (std::ranges::any_of(uses, falls)) return true;
+  return std::ranges::any_of(inflows_of(uses), [](const Inflow& inflow) {
     return inflow.write.function == core::Function::add && !inflow.write.has_new_keys() &&
            inflow.rate > 0 && inflow.lifetime == kCountless;
   });
@@ -390,6 +404,53 @@ void add_endless_stock(const Design& design, const ActionCounts& measured,
   cases.push_back({unchecked, gap});
 }
 
+// The seconds until the initial number of the hottest key that this step takes from is used up.
+double time_to_run_out(const DataUses& uses, const DataUse& take, const LoadResult& usual) {
+  double initial = 0;
+  if (take.store == nullptr || take.store->preload == 0 ||
+      !core::parse(take.store->preload_value, initial))
+    return kCountless;
+  const double drain = drain_of(uses, take, usual.key_skew.hottest_share);
+  return drain > 0 ? initial / drain : kCountless;
+}
+
+// Or it may outlast every run, and what happens once it is gone may be far from cheap. For a rule about lag,
+// the moment at which it goes counts too.
+void add_spent_stocks(const Design& design, const LoadResult& usual,
+                      std::vector<WorstCase>& cases) {
+  const world::System loaded = system_under_load(design, mean_load(design.requirements));
+  const DataUses uses = trace_data(loaded, usual.actions);
+  std::map<std::string, const DataUse*> takes;  // By store.
+  for (const DataUse& take : uses)
+    if (const double time = time_to_run_out(uses, take, usual);
+        time < kMonth && time > seconds(usual.outcome.from - core::kStart) &&
+        design.system.find(take.store->name)->preload > 0)
+      takes.emplace(take.store->name, &take);
+  for (const auto& [store, take] : takes) {
+    const auto add = [&](double left) {
+      world::System system = design.system;
+      std::ranges::find(system.groups, store, &world::Group::name)->preload_value =
+          core::text(left);
+      Design spent = with_system(design, system);
+      std::erase_if(spent.requirements.rules, [](const world::Rule& rule) {
+        return rule.type != world::Rule::Type::max_lag;
+      });
+      cases.push_back(
+          {.design = spent,
+           .gap = "But within a month, " + describe_action(take->step, take->action) +
+                  " may use up what " + wording::group(store) +
+                  " starts with, and then this is no longer met. Set its `preload_value` to " +
+                  core::text(left) + " to see why.",
+           .is_last = true,
+           .is_only_for_misses = true});
+    };
+    add(0);
+    if (std::ranges::contains(design.requirements.rules, world::Rule::Type::max_lag,
+                              &world::Rule::type))
+      add(-take->amount());
+  }
+}
+
 // A step whose condition holds today may be what cleans up, refills or releases.
 std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
                                  world::System& system) {
@@ -457,6 +518,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   if (const auto filled = with_filled_keys(runner, design, measured)) cases.push_back(*filled);
   if (const auto grown = with_grown_values(design, usual)) cases.push_back(*grown);
   add_endless_stock(design, measured, cases);
+  add_spent_stocks(design, usual, cases);
   add_widened_routes(design, cases);
   add_other_mix(design, cases);
   return cases;

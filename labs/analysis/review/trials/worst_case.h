@@ -10,6 +10,8 @@ struct WorstCase {
   std::optional<Design> design;  // Nullopt if no affordable run gets there.
   std::string gap;               // What to say if a requirement is not met there.
   bool is_last = false;  // It has no worst cases of its own, since those are among the others.
+  // Its requests stop early on purpose, so it is no gap that its runs leave something out.
+  bool is_only_for_misses = false;
 };
 // Empty if the trial has seen the design as it will always be.
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
