@@ -498,8 +498,8 @@ Doubt gap_in_single_messages(Examination& examination) {
 
 // Handlers can hold up requests in ways that few runs meet.
 std::string gap_in_handlers(const Design& design, core::Duration patience) {
-  for (const auto& spot : {abandoned_claim(design.system, patience), stored_fallback(design.system),
-                           possible_deadlock(design.system)})
+  for (const auto& spot :
+       {abandoned_claim(design.system, patience), stored_fallback(design.system)})
     if (spot) return "But " + spot->clause + ". " + spot->advice;
   return "";
 }
@@ -524,7 +524,7 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
     gap = gap_in_handlers(design, design.requirements.survival->within);
   if (gap.empty() && topic == Topic::availability)
     gap = gap_in_handlers(design, design.assumptions.repair_time);
-  if (gap.empty() && topic == Topic::rules)
+  if (gap.empty() && topic != Topic::budget)
     if (const auto spot = possible_deadlock(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);

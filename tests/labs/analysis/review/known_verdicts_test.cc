@@ -464,6 +464,7 @@ const KnownDesign kKnownDesigns[] = {
     {"credits-run-down", "", "seldom or never reach the step `ads.pick up-to 0`"},
     {"cleanup-is-behind-a-stock", "", "may use up what `db` starts with"},
     {"timer-works-if-a-flag-is-set", "", "While they all pass it"},
+    {"deadlock-delays-requests", "", "ms. But `api` waits for the lock"},
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
