@@ -570,7 +570,10 @@ Doubt gap_in_trials(Examination& examination, Topic topic) {
   const bool needs_every_message =
       limits_lag ||
       std::ranges::any_of(design.requirements.rules, &world::Rule::needs_final_values);
-  if (gap.empty() && topic == Topic::rules && needs_every_message && examination.usual().settled)
+  const bool loses_nothing = topic == Topic::survival
+                                 ? !design.requirements.survival->may_lose_writes
+                                 : topic == Topic::rules && needs_every_message;
+  if (gap.empty() && loses_nothing && examination.usual().settled)
     gap = gap_in_dead_letter_odds(examination.usual(), design);
   if (gap.empty() && topic == Topic::rules && needs_every_message && !limits_lag)
     gap = gap_in_single_messages(examination);

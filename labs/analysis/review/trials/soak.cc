@@ -491,7 +491,10 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
       soak.broken_rules.merge(rules_broken_at_start(runner, design, system));
     if (soak.doubt.empty() && factor == 1)
       soak.doubt = gap_in_cold_start(runner, design, system, soak.load.usage.length / 2);
-    if (soak.doubt.empty()) soak.doubt = gap_in_rare_failures(*load.settled, design, load.lags);
+    // Lasting harm, such as messages that are retried for ever, may also be traffic.
+    if (soak.doubt.empty())
+      if (soak.doubt = gap_in_rare_failures(*load.settled, design, load.lags); !soak.doubt.empty())
+        soak.doubts[Topic::budget] = soak.doubt;
     if (soak.doubt.empty() && factor == 1) soak.doubt = gap_in_undos(*load.settled, design);
     if (soak.doubt.empty()) soak.doubt = gap_in_rare_requests(design, load, soak.load.usage.length);
     return soak;

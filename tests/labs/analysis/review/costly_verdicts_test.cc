@@ -471,7 +471,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"view-in-a-multi-leader-store", "consistency", "view-1 paused"},
     {"events-partitioned-by-author", "", "Give its messages the key of that row"},
     {"hedged-read-counts-its-view", "", "changes `views` again"},
+    {"poison-makes-dead-letters", "", "may fail in all their attempts"},
     {"rare-step-has-no-retry", "", "If that always runs"},
+    {"poison-is-retried-abroad", "", "for traffic. But ever more messages"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
