@@ -56,7 +56,8 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   // Logs and old versions, beside the rows that are billed.
   const double logs = std::max(0.0, soak.disk_bytes - (soak.new_bytes + soak.dead_bytes) * kMonth) /
                       1e9 * design.assumptions.storage_price;
-  if (examination.cost().total() + soak.further_dollars + dead_letters + peaks + logs <=
+  if (examination.cost().total() + soak.further_dollars + soak.aftermath_dollars + dead_letters +
+          peaks + logs <=
       design.requirements.budget)
     return "";
   std::vector<std::string> doubts;
@@ -64,6 +65,11 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
     doubts.push_back(
         "the traffic keeps growing, and may cost " + wording::dollars(soak.further_dollars) +
         " more in the first month. Look for messages or answers that grow with the data.");
+  if (soak.aftermath_dollars > 0)
+    doubts.push_back(
+        "the traffic that follows a rare request may cost " +
+        wording::dollars(soak.aftermath_dollars) +
+        " more. Look for a cache that has to fill again, or for work that is left to a timer.");
   if (dead_letters > 0)
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "labs/analysis/review/incidents/background_work.h"
+#include "labs/analysis/review/incidents/coincidences.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/soak.h"
@@ -81,9 +82,15 @@ std::string gap_in_brokers(const world::System& system, const Gauges& gauges) {
 // The survivors are busier, and there is no other node to turn to when their breakers open.
 Doubt bad_luck_after(const Experiment& experiment, const Design& design, const Fault& fault,
                      const LoadResult& degraded, bool is_strained) {
-  const Doubt gap =
-      is_strained ? gap_in_stability(experiment, design, degraded, design.assumptions.repair_time)
-                  : Doubt{};
+  const core::Duration horizon = design.assumptions.repair_time;
+  Doubt gap = is_strained ? gap_in_stability(experiment, design, degraded, horizon) : Doubt{};
+  // Survivors may be slow, but they must stay up through all the repairs of a year.
+  const double repairs = std::max(1.0, design.assumptions.node_failures) * seconds(horizon);
+  Design staying_up = design;
+  staying_up.requirements.latency.reset();
+  if (const auto& survival = design.requirements.survival)
+    staying_up.requirements.availability = 1 - seconds(survival->within + 1s) / repairs;
+  if (gap.empty()) gap = gap_after_bursts(experiment, staying_up, degraded, repairs);
   if (!gap.empty()) return gap;
   for (const OwnSetting& chance : own_settings(design.system, core::LateEffect::chance))
     for (const core::NodeId victim : fault.victims)

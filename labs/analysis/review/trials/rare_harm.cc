@@ -6,6 +6,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/random_times.h"
+#include "labs/analysis/review/trials/aftermath.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -75,13 +76,9 @@ double attempts_at(const world::System& system, const HandlerNames& way, const s
   return attempts;
 }
 
-double allowed_failures(const Requirements& required) {
-  return std::min(kMaxFailedShare, 1 - required.availability.value_or(0));
-}
-
 // It lasts as long as the request has taken alone, or longer if the load slows its messages down. But it
 // ends early if that is too costly.
-std::optional<LoadResult> send_under_load(Experiment experiment, const Design& design,
+std::optional<LoadResult> send_under_load(Experiment& experiment, const Design& design,
                                           const RareEndpoint& endpoint, core::Duration length) {
   const std::set<std::string> subscribers =
       subscribers_behind(experiment.system(), requests_to(endpoint.name));
@@ -182,43 +179,44 @@ Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareE
           ahead.evidence("A long job", ahead.now())};
 }
 
-// By class of requests: the share of them that rare requests harm in the long run.
-class HarmShares {
- public:
-  // Fewer than `least` in one stretch may be chance, even if the steady state has had none.
-  HarmShares(HarmCounts usual, double least) : usual_(std::move(usual)), least_(least) {}
+// Such as one that works off the orders that those requests leave in a table.
+std::vector<Period> timers_fed_by(const world::System& system, const std::string& endpoint) {
+  const HandlerNames writers = handlers_behind(system, requests_to(endpoint));
+  const DataUses uses = trace_possible_data(system);
+  std::vector<Period> timers = timers_of(system);
+  std::erase_if(timers, [&](const Period& timer) {
+    for (const DataUse& read : uses)
+      for (const DataUse& write : uses)
+        if (read.origin->name == timer.group && read.period == timer.length &&
+            read.depends_on_value() && write.writes() && write.meets(read) &&
+            is_users(*write.origin) && writers.contains({write.step.group, write.step.handler}))
+          return false;
+    return true;
+  });
+  return timers;
+}
 
-  // That share of all time is like this stretch.
-  void add(const HarmCounts& stretch, double time_share) {
-    for (const auto& [name, count] : stretch) {
-      const double expected = usual_[name].share() * count.all;
-      if (count.harmed > expected + 4 * std::sqrt(expected) + least_)
-        added_[name] += time_share * (count.share() - usual_[name].share());
-    }
-  }
-
-  // If the steady state alone nearly exceeds it, that is not the doing of a rare request.
-  bool exceed(double allowed) const {
-    return std::ranges::any_of(added_, [&](const auto& entry) {
-      return entry.second > std::max(allowed - usual_.at(entry.first).share(), allowed / 10);
-    });
-  }
-
- private:
-  HarmCounts usual_;  // It has every class of `added_`.
-  double least_;
-  std::map<std::string, double> added_;
-};
+// Goes on at the same pace until that job and its messages are done, or have had time to be.
+void run_job_under_load(Experiment& experiment, const Design& design, const Period& timer) {
+  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), jobs_of(timer));
+  const core::Duration usual_age = oldest_message_age(experiment, subscribers);
+  const core::Time began = experiment.now();
+  const core::Duration patience =
+      std::min({timer.length, 1min + 5 * longest_work(experiment.system()),
+                3 * affordable_time(experiment)});
+  experiment.start_job(timer);
+  do experiment.run_for(250ms);
+  while (!experiment.has_run_job(timer, began) && experiment.now() < began + patience);
+  await_messages(experiment, design, subscribers, usual_age);
+}
 
 // Adds up what the rare requests of a design do, and doubts the steady state once that is too much.
 class RareHarm {
  public:
   RareHarm(const Design& design, const LoadResult& steady)
-      : design_(design),
-        steady_(steady),
-        failed_(count_failures(steady.outcome), /*least=*/10),
-        late_(count_late(steady.system, steady.outcome, design.requirements), /*least=*/2) {}
+      : design_(design), steady_(steady), harm_(design, steady) {}
 
+  double dollars() const { return harm_.dollars(); }
   // `rate` of them a second are like the one that this experiment would send.
   Doubt add(const Experiment& experiment, const RareEndpoint& endpoint, double rate) {
     const std::optional<LoneRequest> lone = send_alone(experiment, design_, endpoint);
@@ -251,9 +249,8 @@ class RareHarm {
     return {};
   }
 
-  Doubt add_harm(const Experiment& experiment, const RareEndpoint& endpoint, double rate,
+  Doubt add_harm(Experiment experiment, const RareEndpoint& endpoint, double rate,
                  const LoneRequest& lone) {
-    const Requirements& required = design_.requirements;
     const std::string request = wording::group(endpoint.name) + " request";
     const core::Duration duration = lone.load.usage.length;
     const std::optional<LoadResult> during =
@@ -264,29 +261,65 @@ class RareHarm {
         !subscribers_behind(steady_.system, requests_to(endpoint.name)).empty();
     const double time_share =
         rate * seconds(has_messages ? std::max(followed, duration) : followed);
-    failed_.add(count_failures(during->outcome), time_share);
-    late_.add(count_late(steady_.system, during->outcome, required), time_share);
-    if (failed_.exceed(allowed_failures(required)) ||
-        (required.latency && late_.exceed(1 - required.latency->share)))
+    harm_.add(*during, time_share);
+    if (harm_.is_too_much())
       return {
           "But each " + request + " delays too many other requests. Give it workers of its own.",
           during->point.run};
     const std::string group = has_messages ? group_with_later_work(lone, followed) : "";
-    if (group.empty()) return {};
+    if (group.empty())
+      return followed < duration && has_messages ? Doubt{}
+                                                 : add_later_harm(experiment, endpoint, rate);
     return {"But the messages of one " + request + " keep " + wording::group(group) +
                 " busy later than the full load was run. Raise the assumption `soak_events`.",
             lone.load.point.run};
   }
 
+  // The request is done. But it may have changed what others find, or have left work for a timer.
+  Doubt add_later_harm(Experiment& experiment, const RareEndpoint& endpoint, double rate) {
+    const std::string request = wording::group(endpoint.name) + " request";
+    if (const Evidence run = add_aftermath(experiment, rate); !run.empty())
+      return {"But after each " + request +
+                  ", too many others fail or are slow, as when a cache has to fill again. Open the "
+                  "run to see what it has changed.",
+              run};
+    for (const Period& timer : timers_fed_by(steady_.system, endpoint.name)) {
+      const double runs = std::min(rate, 1 / seconds(timer.length));
+      const StretchStart start(experiment);
+      run_job_under_load(experiment, design_, timer);
+      const LoadResult during = measure_since(experiment, design_, start);
+      harm_.add(during, runs * seconds(during.usage.length));
+      harm_.add_traffic(during, rate * seconds(during.usage.length));
+      if (const Evidence run =
+              harm_.is_too_much() ? during.point.run : add_aftermath(experiment, runs);
+          !run.empty())
+        return {"But each " + request + " gives " +
+                    wording::group(timer.group + "." + timer.setting) +
+                    " work that delays too many other requests. Give that job workers of its own.",
+                run};
+    }
+    return {};
+  }
+
+  // Returns its run if that makes the harm too much.
+  Evidence add_aftermath(Experiment& experiment, double rate) {
+    const std::optional<Aftermath> after = follow_aftermath(experiment, design_, steady_);
+    if (!after) return {};
+    harm_.add(after->load, after->time_share(rate));
+    harm_.add_traffic(after->load, after->time_share(rate));
+    return harm_.is_too_much() ? after->load.point.run : Evidence{};
+  }
+
   const Design& design_;
   const LoadResult& steady_;
-  HarmShares failed_, late_;
+  LongRunHarm harm_;
   std::map<std::string, double> utilization_;  // That they add to each group.
 };
 
 }  // namespace
 
-Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length) {
+Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length,
+                           double& dollars) {
   constexpr double kOften = 20;
   const std::vector<Band> bands{{0, 0.5}, {0.5, 0.9}, {0.9, 0.99}, {0.99, 1}};
   RareHarm harm(design, load);
@@ -302,6 +335,7 @@ Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::D
           !doubt.empty())
         return doubt;
   }
+  dollars += harm.dollars();
   return {};
 }
 

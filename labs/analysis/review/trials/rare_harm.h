@@ -5,14 +5,16 @@
 // then sent once under the full load. Whatever fails or is late there beyond the steady state is weighted
 // by the request's rate, and added up over all kinds. One request is only one draw of its random times,
 // so long ones are sent in several bands, from their faster half to their slowest hundredth.
+// Its aftermath counts too, and so does the next run of each timer that reads what it has written.
 #pragma once
 #include "labs/analysis/review/doubt.h"
 #include "labs/analysis/review/trials/load.h"
 
 namespace review {
 
-// For the kinds of which a run of that length has only a few.
-Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length);
+// For the kinds of which a run of that length has only a few. Adds to `dollars` what follows them in a month.
+Doubt gap_in_rare_requests(const Design& design, const LoadResult& load, core::Duration length,
+                           double& dollars);
 // Whether more than the `allowed` share of some kind times out by itself, if that run has too few to tell.
 Doubt gap_in_slow_requests(const Design& design, const LoadResult& load, core::Duration length,
                            double allowed);

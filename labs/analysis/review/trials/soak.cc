@@ -8,6 +8,7 @@
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/growth/measured_growth.h"
 #include "labs/analysis/review/incidents/background_work.h"
+#include "labs/analysis/review/incidents/coincidences.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/census.h"
@@ -287,6 +288,15 @@ void add_wear(Experiment& experiment, const Design& design, Soak& soak) {
   add_stretch(soak.load, *std::move(worn), design);
 }
 
+// Requests that are only slow say nothing against the other requirements.
+void add_harm_trial(Design design, Soak& soak, const std::function<Doubt(const Design&)>& trial) {
+  if (!soak.doubt.empty()) return;
+  soak.doubt = trial(design);
+  if (soak.doubt.empty() || !std::exchange(design.requirements.latency, std::nullopt)) return;
+  soak.doubts.try_emplace(Topic::latency, soak.doubt);
+  soak.doubt = trial(design);
+}
+
 Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const LoadResult& trial,
               core::Duration length, bool is_peak) {
   const world::System system = system_under_load(design, design.requirements.load);
@@ -298,6 +308,10 @@ Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const
   soak.load = keep_running(experiment, design, window, soak);
   const core::Duration horizon = from_seconds(is_peak ? design.requirements.peak_seconds : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
+  if (is_good(soak.load.point, design))
+    add_harm_trial(design, soak, [&](const Design& asked) {
+      return gap_after_bursts(experiment, asked, soak.load, seconds(horizon));
+    });
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                          &world::Rule::type) > 0) {
     soak.rare_lags = project_lags(experiment, soak.load, horizon);
@@ -496,7 +510,9 @@ std::vector<Soak> run_soaks(Runner& runner, const Design& design,
       if (soak.doubt = gap_in_rare_failures(*load.settled, design, load.lags); !soak.doubt.empty())
         soak.doubts[Topic::budget] = soak.doubt;
     if (soak.doubt.empty() && factor == 1) soak.doubt = gap_in_undos(*load.settled, design);
-    if (soak.doubt.empty()) soak.doubt = gap_in_rare_requests(design, load, soak.load.usage.length);
+    add_harm_trial(design, soak, [&](const Design& asked) {
+      return gap_in_rare_requests(asked, load, soak.load.usage.length, soak.aftermath_dollars);
+    });
     return soak;
   });
 }

@@ -16,6 +16,7 @@ struct Soak {
   double dead_bytes = 0;            // Likewise, of dead letters. It is an upper bound.
   double disk_bytes = 0;            // That all disks gain in a month, if nothing is ever compacted.
   double further_dollars = 0;       // A month, if its traffic goes on growing.
+  double aftermath_dollars = 0;     // A month, for the traffic that follows rare requests.
   std::string unbilled{};           // As in LoadResult.
   check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
   std::optional<LoadPoint> worn{};  // After many more writes, if it is then busier.

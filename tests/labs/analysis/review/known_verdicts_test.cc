@@ -465,6 +465,8 @@ const KnownDesign kKnownDesigns[] = {
     {"cleanup-is-behind-a-stock", "", "may use up what `db` starts with"},
     {"timer-works-if-a-flag-is-set", "", "While they all pass it"},
     {"deadlock-delays-requests", "", "ms. But `api` waits for the lock"},
+    {"callbacks-deadlock-a-pool", "", "Long after that"},
+    {"chance-queue-opens-a-breaker", "", "Long after that"},
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
