@@ -60,8 +60,12 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
 // A log keeps the order only of messages with the same key.
 bool is_partitioned_by_row(const DataUses& uses, const DataUse& write) {
   return std::ranges::all_of(uses, [&](const DataUse& message) {
-    return message.function != core::Function::send ||
-           message.shared_hops(write) < message.path.size() || follows_from(message.key, write.key);
+    if (message.function != core::Function::send ||
+        message.shared_hops(write) < message.path.size())
+      return true;
+    const bool has_one_key = variants_of(message.key, *message.origin) == 1 &&
+                             !DataUse{.key = message.key}.has_new_keys();
+    return has_one_key || follows_from(message.key, write.key);
   });
 }
 

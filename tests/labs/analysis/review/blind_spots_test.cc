@@ -444,7 +444,8 @@ TEST(Premises, SayThatNothingFencesARelay) {
             .system);
   };
   EXPECT_TRUE(premise("").contains("a node of `db-relay` wakes"));
-  EXPECT_EQ(premise("{ name = 'db-relay', kind = 'relay', count = 1, to = ['db', 'log'] }, "), "");
+  EXPECT_EQ(
+      premise("{ name = 'db-relay', kind = 'change-relay', count = 1, to = ['db', 'log'] }, "), "");
 }
 
 TEST(Premises, SayThatABoundIsForEachKey) {
