@@ -492,7 +492,6 @@ void add_later_states(const Design& design, const LoadResult& usual, const Branc
                      lengthen_jobs(system),
                      spread_over_data(design, system),
                      crowd_caches(design, usual, system),
-                     fill_caches(design, system),
                      empties_stores ? remove_unwritten_keys(design, system) : ""};
     std::erase(gaps, "");
     const std::string gap = strings::join(gaps, " ");
@@ -515,6 +514,12 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   world::System idler = design.system;
   if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
     cases.push_back({with_system(design, idler), gap});
+  world::System littered = design.system;
+  if (const std::string gap = fill_caches(design, littered); !gap.empty())
+    cases.push_back({.design = with_system(design, littered),
+                     .gap = gap,
+                     .is_last = true,
+                     .is_only_for_misses = true});
   if (const auto filled = with_filled_keys(runner, design, measured)) cases.push_back(*filled);
   if (const auto grown = with_grown_values(design, usual)) cases.push_back(*grown);
   add_endless_stock(design, measured, cases);

@@ -10,7 +10,7 @@ struct WorstCase {
   std::optional<Design> design;  // Nullopt if no affordable run gets there.
   std::string gap;               // What to say if a requirement is not met there.
   bool is_last = false;  // It has no worst cases of its own, since those are among the others.
-  // Its requests stop early on purpose, so it is no gap that its runs leave something out.
+  // What its runs leave out is left out on purpose, or is a gap of the design itself.
   bool is_only_for_misses = false;
 };
 // Empty if the trial has seen the design as it will always be.
