@@ -192,6 +192,8 @@ std::optional<LastingHarm> worst_burst(const Experiment& warm, const Design& des
   std::erase_if(bursts, [&](const Burst& burst) { return burst.window > longest; });
   // Most systems recover from all of them, which one run can show.
   if (!aftermath_of(bursts, warm, design, steady)) return std::nullopt;
+  // A system that gets worse by itself is left to the trials that can tell why.
+  if (aftermath_of({}, warm, design, steady)) return std::nullopt;
   std::optional<LastingHarm> worst;
   for (const Burst& burst : bursts) {
     if (const std::optional<Aftermath> after = aftermath_of({burst}, warm, design, steady);

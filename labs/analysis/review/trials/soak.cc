@@ -308,10 +308,7 @@ Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const
   soak.load = keep_running(experiment, design, window, soak);
   const core::Duration horizon = from_seconds(is_peak ? design.requirements.peak_seconds : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
-  if (is_good(soak.load.point, design))
-    add_harm_trial(design, soak, [&](const Design& asked) {
-      return gap_after_bursts(experiment, asked, soak.load, seconds(horizon));
-    });
+  const Experiment under_load = experiment;  // What follows may slow it down.
   if (std::ranges::count(design.requirements.rules, world::Rule::Type::max_lag,
                          &world::Rule::type) > 0) {
     soak.rare_lags = project_lags(experiment, soak.load, horizon);
@@ -331,6 +328,10 @@ Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const
     add_growth(design, census, length - window, soak);
     if (soak.doubt.empty()) soak.doubt = {gap_in_inputs(design, soak.load)};
   }
+  if (is_good(soak.load.point, design))
+    add_harm_trial(design, soak, [&](const Design& asked) {
+      return gap_after_bursts(under_load, asked, soak.load, seconds(horizon));
+    });
   const bool has_rules = !experiment.system().rules.empty();
   if (has_rules) soak.broken_rules = find_broken_rules(experiment);
   if (is_peak || !is_good(soak.load.point, design)) return soak;
