@@ -431,7 +431,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"slow-edit-hides-read-replicas", "", "Remove `api.to.db.read_from`"},
     {"one-cache-before-replicas", "", "`edge` keeps an old"},
     {"causal-across-shards", "", "only one shard"},
-    {"route-for-europe", "", "together they may reach 20"},
+    {"route-for-europe", "rules", "together they may reach 20"},
     {"restarted-caller-finds-the-old-primary", "", "still answers reads"},
     {"causal-session-on-a-plain-store", "", "Change `causal=false`"},
     {"cells-by-buyer", "rules", "separately in each cell"},

@@ -403,7 +403,7 @@ const KnownDesign kKnownDesigns[] = {
     {"setnx-lock", "", "leaves `busy` behind"},
     {"welcome-once-per-user", "", "before its work"},
     {"tickets-from-a-cache", "", "a crash wipes out"},
-    {"overdraft-in-two-stores", "", "together they may reach -200"},
+    {"overdraft-in-two-stores", "rules", "together they may reach -200"},
     {"overdraft-in-each-cell", "rules", "separately in each cell"},
     {"gateway-caches-saves", "", "answers in its place"},
     {"two-sequences-one-table", "", "same number twice"},
