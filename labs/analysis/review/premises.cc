@@ -1,6 +1,7 @@
 #include "labs/analysis/review/premises.h"
 
 #include "labs/analysis/review/proofs/atomic_steps.h"
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"

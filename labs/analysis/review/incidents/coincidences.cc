@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/call_graph.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/aftermath.h"
 #include "labs/analysis/review/trials/rare_failures.h"
