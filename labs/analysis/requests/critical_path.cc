@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "labs/analysis/requests/armed_timers.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/codec.h"
 
@@ -45,11 +46,6 @@ class PathWalker {
   }
 
  private:
-  struct Setting {
-    Event arm;
-    core::Time due;
-  };
-
   struct Arrival {
     core::Time at;
     std::uint64_t send = 0;
@@ -57,10 +53,9 @@ class PathWalker {
 
   void note_event(std::size_t row, const Event& e, core::BytesView body) try {
     if (e.kind == EventKind::arm) {
-      const auto timer = core::decode<record::TimerSetting>(body);
-      armed_[{e.node, e.type, static_cast<double>(timer.key)}] = {e, timer.due};
+      armed_.note(e, body);
     } else if (e.kind == EventKind::timer) {
-      if (const auto set = armed_.extract({e.node, e.type, e.value})) rung_[e.id] = set.mapped();
+      if (const auto set = armed_.take(e)) rung_[e.id] = *set;
     } else if (e.kind == EventKind::busy) {
       const bool is_cpu = run_.name(e.type) == core::name_of(core::Resource::cpu);
       if (is_cpu) computing_[e.ref] = length_of(e);
@@ -185,9 +180,9 @@ class PathWalker {
   std::optional<Event> last_client_step_;                       // It has ended the request.
   std::map<std::size_t, std::uint64_t> last_subscriber_steps_;  // By delivery.
   std::size_t delivery_ = timeline::kNone;                      // The one that is being walked.
-  std::map<std::tuple<core::NodeId, record::NameId, double>, Setting> armed_;
+  ArmedTimers armed_;
   // By the event that began a step.
-  std::map<std::uint64_t, Setting> rung_;
+  std::map<std::uint64_t, ArmedTimers::Armed> rung_;
   std::map<std::uint64_t, core::Duration> computing_;
   std::map<std::uint64_t, Stall> lock_waits_, pool_waits_;
   std::map<std::pair<core::NodeId, core::NodeId>, Arrival> last_arrivals_;  // By link.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <tuple>
 
+#include "labs/analysis/requests/armed_timers.h"
 #include "labs/analysis/requests/focus.h"
 #include "labs/engine/catalog/kinds.h"
 #include "mechanisms/core/codec.h"
@@ -52,16 +52,11 @@ class QueueWaitFinder {
   }
 
  private:
-  using Timer = std::tuple<core::NodeId, record::NameId, double>;
-
   void process_event(std::size_t row, const record::Event& e, core::BytesView body) {
     if (nodes_.count(e.node) == 0) return;
     if (e.kind == record::EventKind::arm) on_timer_set(e, body);
     if (e.kind == record::EventKind::timer)
-      if (const auto timer = armed_.find({e.node, e.type, e.value}); timer != armed_.end()) {
-        rang_[e.id] = timer->second;
-        armed_.erase(timer);
-      }
+      if (const auto timer = armed_.take(e)) rang_[e.id] = timer->arm.at;
     if (e.kind == record::EventKind::metric && run_.name(e.type) == resilience::kQueueDelay.name)
       on_work_started(e);
     if (e.kind == record::EventKind::send) on_send(row, e, body);
@@ -83,10 +78,8 @@ class QueueWaitFinder {
 
   void on_timer_set(const record::Event& e, core::BytesView body) {
     try {
-      const auto timer = core::decode<record::TimerSetting>(body);
-      if (timer.due == core::kStart)
-        return void(armed_.erase({e.node, e.type, static_cast<double>(timer.key)}));
-      armed_[{e.node, e.type, static_cast<double>(timer.key)}] = e.at;
+      armed_.note(e, body);
+      if (core::decode<record::TimerSetting>(body).due == core::kStart) return;
       if (const auto arrival = arrivals_.find(e.ref); arrival != arrivals_.end())
         at_once_.insert(arrival->second);
     } catch (const core::Malformed&) {}
@@ -130,8 +123,8 @@ class QueueWaitFinder {
   std::set<core::NodeId> nodes_;                   // Theirs.
   std::map<std::uint64_t, std::size_t> arrivals_;  // Hops, by their delivery event.
   std::set<std::size_t> at_once_;                  // Hops whose work started on arrival.
-  std::map<Timer, core::Time> armed_;              // When each pending timer was set.
-  std::map<std::uint64_t, core::Time> rang_;       // The same for timers that fired, by that event.
+  ArmedTimers armed_;
+  std::map<std::uint64_t, core::Time> rang_;  // The same for timers that fired, by that event.
 };
 
 }  // namespace

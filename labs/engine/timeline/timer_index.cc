@@ -1,6 +1,7 @@
 #include "labs/engine/timeline/timer_index.h"
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 
 #include "mechanisms/core/codec.h"
@@ -10,8 +11,8 @@ namespace {
 
 using record::EventKind;
 
-// From here on, a double cannot represent every integer.
-constexpr double kExactKeys = 9007199254740992.0;
+// The largest double that fits into a key.
+constexpr double kLargestKey = 0x1p64 - 2048;
 
 // Returns false for invalid data from an untrusted file, which is ignored.
 bool decode_timer_setting(const record::Chunk& chunk, std::size_t i, record::TimerSetting& armed) {
@@ -73,13 +74,17 @@ void TimerIndex::on_timer_set(const record::Chunk& chunk, std::size_t i, std::ui
 void TimerIndex::on_timer_fired(TimerMap& timers, record::NameId timer, double key,
                                 std::uint32_t row) {
   if (!(key >= 0)) return;
-  auto at = key < kExactKeys ? timers.find({timer, static_cast<std::uint64_t>(key)})
-                             : timers.lower_bound({timer, 0});
-  if (key >= kExactKeys)
-    while (at != timers.end() && at->first.first == timer &&
-           static_cast<double>(at->first.second) != key)
-      ++at;
-  if (at != timers.end() && at->first.first == timer) end(timers, at, row);
+  // Large keys that are close together have the same double. Of those, it is the one that is due first.
+  const auto lowest = static_cast<std::uint64_t>(std::min(std::nextafter(key, 0.0), kLargestKey));
+  auto fired = timers.end();
+  for (auto at = timers.lower_bound({timer, lowest});
+       at != timers.end() && at->first.first == timer &&
+       static_cast<double>(at->first.second) <= key;
+       ++at)
+    if (static_cast<double>(at->first.second) == key &&
+        (fired == timers.end() || at->second.ring.due < fired->second.ring.due))
+      fired = at;
+  if (fired != timers.end()) end(timers, fired, row);
 }
 
 void TimerIndex::maybe_checkpoint(std::size_t rows) {

@@ -63,6 +63,18 @@ TEST_F(Divided, WorkIsOnTheCpuAndWaitingIsNot) {
   EXPECT_GT(share_of(requests::Cause::callee, service("wait 20ms")), 0.9);
 }
 
+// The timers of neighboring calls have keys that a double cannot tell apart.
+TEST_F(Divided, ATimeoutIsNoWaitForTheCpu) {
+  EXPECT_LT(share_of(requests::Cause::cpu,
+                     users_of("{ name = 's', kind = 'service', on.view = 'back.find', settings = { "
+                              "time = '0ms', workers = 100, to.back = { timeout = '200ms', "
+                              "retry.attempts = 4 } } }, { name = 'back', kind = 'service', "
+                              "on.find = 'wait 80%*20ms+20%*2s', settings = { time = '0ms', "
+                              "workers = 500 } }",
+                              "rate = 200")),
+            0.01);
+}
+
 TEST_F(Divided, ACommitWaitsForDisksOrForTheNetwork) {
   const std::string writes = "rate = 5, mix.reads = 0";
   EXPECT_GT(
