@@ -193,8 +193,6 @@ std::optional<LastingHarm> worst_burst(const Experiment& warm, const Design& des
   std::erase_if(bursts, [&](const Burst& burst) { return burst.window > longest; });
   // Most systems recover from all of them, which one run can show.
   if (!aftermath_of(bursts, warm, design, steady)) return std::nullopt;
-  // A system that gets worse by itself is left to the trials that can tell why.
-  if (aftermath_of({}, warm, design, steady)) return std::nullopt;
   std::optional<LastingHarm> worst;
   for (const Burst& burst : bursts) {
     if (const std::optional<Aftermath> after = aftermath_of({burst}, warm, design, steady);
@@ -237,13 +235,20 @@ Doubt gap_in_coincidences(Runner& runner, const Design& design, const LoadResult
 
 // Bursts are tried from the rarest to those that the steady state has met. Each stands for all that are denser
 // than the next, and so its weight is an upper bound.
-Doubt gap_after_bursts(const Experiment& warm, const Design& design, const LoadResult& steady,
+Doubt gap_after_bursts(Experiment warm, const Design& design, const LoadResult& steady,
                        double horizon) {
   constexpr double kStep = 4, kSurelyMet = 3;  // Occurrences.
   const double watched = seconds(steady.usage.length);
-  const std::map<std::string, KeySample> samples = sample_keys(warm);
   Design unbilled = design;
   unbilled.requirements.budget.reset();
+  // A burst must not be blamed for a bad moment that comes anyway, so that is left to pass.
+  if (const std::optional<Aftermath> own = follow_aftermath(warm, unbilled, steady);
+      own && own->length == kCountless)
+    return {
+        "But if the run goes on, more requests fail or are slow, and that lasts without any "
+        "burst. Open the run to see what has changed.",
+        own->load.point.run};
+  const std::map<std::string, KeySample> samples = sample_keys(warm);
   LongRunHarm harm(unbilled, steady);
   for (; kWorthATrial / horizon < kSurelyMet / watched; horizon /= kStep) {
     const std::optional<LastingHarm> worst = worst_burst(warm, unbilled, steady, samples, horizon);

@@ -18,7 +18,7 @@ bool has_burst_for(double period, double rate);
 Doubt gap_in_coincidences(Runner& runner, const Design& design, const LoadResult& load,
                           double horizon);
 // `steady` has just ended, and that state lasts for `horizon` seconds.
-Doubt gap_after_bursts(const Experiment& warm, const Design& design, const LoadResult& steady,
+Doubt gap_after_bursts(Experiment warm, const Design& design, const LoadResult& steady,
                        double horizon);
 
 }  // namespace review
