@@ -127,16 +127,18 @@ bool share_a_group(const world::System& system, const Starts& one, const Starts&
                                     &HandlerNames::value_type::first) != first.end();
 }
 
-// Starts that job, and runs until its last message is processed. False if that is too costly.
-bool run_whole_job(Experiment& experiment, const Design& design, const Period& timer) {
+// Starts that job, waits at most `timeout` for its last step, and then runs until its last message is
+// processed. False if that is too costly.
+bool run_whole_job(Experiment& experiment, const Design& design, const Period& timer,
+                   core::Duration timeout) {
   const std::set<std::string> subscribers = subscribers_behind(experiment.system(), jobs_of(timer));
   const core::Duration usual_age = oldest_message_age(experiment, subscribers);
   const core::Time began = experiment.now();
   const std::uint64_t last_event = experiment.world().event_count() + events_for_messages(design);
   experiment.start_job(timer);
-  while (!experiment.has_run_job(timer, began) && experiment.now() < began + timer.length) {
+  while (!experiment.has_run_job(timer, began) && experiment.now() < began + timeout) {
     if (experiment.world().event_count() > last_event) return false;
-    experiment.run_for(std::min<core::Duration>(1s, timer.length / 100));
+    experiment.run_for(std::min<core::Duration>(1s, timeout / 100));
   }
   return await_messages(experiment, design, subscribers, usual_age);
 }
@@ -152,7 +154,7 @@ Doubt gap_during_job(const Design& design, const LoadResult& steady, const RareE
   Experiment experiment = *steady.settled;
   experiment.give("load off");
   Experiment ahead = experiment;
-  const bool has_ended = run_whole_job(ahead, design, timer);
+  const bool has_ended = run_whole_job(ahead, design, timer, timer.length);
   const core::Duration length = std::min(ahead.now() - experiment.now(), timer.length);
   const double least = tolerated_share(design) * seconds(timer.length) / 2,
                most = std::max(least, seconds(length) / kMaxProbes);
@@ -194,20 +196,6 @@ std::vector<Period> timers_fed_by(const world::System& system, const std::string
     return true;
   });
   return timers;
-}
-
-// Goes on at the same pace until that job and its messages are done, or have had time to be.
-void run_job_under_load(Experiment& experiment, const Design& design, const Period& timer) {
-  const std::set<std::string> subscribers = subscribers_behind(experiment.system(), jobs_of(timer));
-  const core::Duration usual_age = oldest_message_age(experiment, subscribers);
-  const core::Time began = experiment.now();
-  const core::Duration patience =
-      std::min({timer.length, 1min + 5 * longest_work(experiment.system()),
-                3 * affordable_time(experiment)});
-  experiment.start_job(timer);
-  do experiment.run_for(250ms);
-  while (!experiment.has_run_job(timer, began) && experiment.now() < began + patience);
-  await_messages(experiment, design, subscribers, usual_age);
 }
 
 // Adds up what the rare requests of a design do, and doubts the steady state once that is too much.
@@ -266,13 +254,15 @@ class RareHarm {
       return {
           "But each " + request + " delays too many other requests. Give it workers of its own.",
           during->point.run};
-    const std::string group = has_messages ? group_with_later_work(lone, followed) : "";
-    if (group.empty())
-      return followed < duration && has_messages ? Doubt{}
-                                                 : add_later_harm(experiment, endpoint, rate);
-    return {"But the messages of one " + request + " keep " + wording::group(group) +
-                " busy later than the full load was run. Raise the assumption `soak_events`.",
-            lone.load.point.run};
+    if (!has_messages || followed >= duration) return add_later_harm(experiment, endpoint, rate);
+    if (const std::string group = group_with_later_work(lone, followed); !group.empty())
+      return {"But the messages of one " + request + " keep " + wording::group(group) +
+                  " busy later than the full load was run. Raise the assumption `soak_events`.",
+              lone.load.point.run};
+    // Only the idle system has seen the last of its messages, so the users come back to that one.
+    Experiment later = lone.experiment;
+    later.start_users();
+    return add_later_harm(later, endpoint, rate);
   }
 
   // The request is done. But it may have changed what others find, or have left work for a timer.
@@ -286,7 +276,9 @@ class RareHarm {
     for (const Period& timer : timers_fed_by(steady_.system, endpoint.name)) {
       const double runs = std::min(rate, 1 / seconds(timer.length));
       const StretchStart start(experiment);
-      run_job_under_load(experiment, design_, timer);
+      run_whole_job(experiment, design_, timer,
+                    std::min({timer.length, 1min + 5 * longest_work(experiment.system()),
+                              3 * affordable_time(experiment)}));
       const LoadResult during = measure_since(experiment, design_, start);
       harm_.add(during, runs * seconds(during.usage.length));
       harm_.add_traffic(during, rate * seconds(during.usage.length));
