@@ -127,18 +127,6 @@ Judgment describe_survival(Examination& examination, const std::vector<FaultType
                                 slowest.run)};
 }
 
-bool is_locked_by_requests(const world::System& system, const world::Group& lock) {
-  return std::ranges::any_of(system.groups, [&](world::Group group) {
-    bool does = false;
-    change_actions(group, [&](const handlers::Action& action, const std::string& handler,
-                              std::size_t) {
-      does |= action.group == lock.name && action.operation == name_of(core::Function::acquire) &&
-              handlers::parse_trigger(handler)->type != handlers::Trigger::Type::timer;
-    });
-    return does;
-  });
-}
-
 // A cache beside its callers lets one of them fetch a missing key, and the others wait.
 std::vector<Period> fill_leases(const world::System& system) {
   std::vector<Period> leases;
@@ -154,34 +142,56 @@ std::vector<Period> fill_leases(const world::System& system) {
   return leases;
 }
 
+// A timer may miss its turn, but not the next one too.
+core::Duration allowed_wait(const Design& design, const DataUse& use) {
+  return std::max(use.is_sent_as_message() ? core::Duration{} : use.period, time_to_resume(design));
+}
+
 // The lock may be one of many, or be held too seldom for a trial to meet it.
 std::string doubt_about_locks(const Design& design) {
   std::vector<Period> leases = fill_leases(design.system);
-  for (const OwnSetting& own : own_settings(design.system))
-    if (own.is_of_protocol() && is_locked_by_requests(design.system, *own.callee))
-      leases.push_back({own.group->name, own.name, own.time()});
-  for (const Period& lease : leases)
-    if (lease.length > time_to_resume(design))
-      return "a node that dies with a lock may hold up requests for all of " +
-             wording::group(lease.group + "." + lease.setting) + ". Shorten that.";
-  return "";
+  std::erase_if(leases,
+                [&](const Period& lease) { return lease.length <= time_to_resume(design); });
+  for (const DataUse& lock : trace_locks(design.system))
+    for (const OwnSetting& own : own_settings(design.system))
+      if (own.is_of_protocol() && own.callee == lock.store &&
+          own.time() > allowed_wait(design, lock))
+        leases.push_back({own.group->name, own.name, own.time()});
+  if (leases.empty()) return "";
+  return "a node that dies with a lock may hold up requests or timers for all of " +
+         wording::group(leases[0].group + "." + leases[0].setting) + ". Shorten that.";
+}
+
+// For how long a call waits for a node that has died, and then backs off. A second attempt may fail too, at the
+// same node or in an election.
+core::Duration time_lost_in_call(const world::Group& caller, const world::Group& callee) {
+  const std::string prefix = world::connection_prefix(callee.name);
+  const auto time_of = [&](const std::string& setting) {
+    core::Duration time{};
+    return core::parse(setting_of(caller, prefix + setting), time) ? std::optional(time)
+                                                                   : std::nullopt;
+  };
+  core::Duration lost = time_of("timeout").value_or(core::Duration{});
+  // A client library tries another node by itself.
+  lost = std::min(lost, time_of("attempt_timeout").value_or(lost));
+  double backoff = seconds(time_of("retry.base").value_or(core::Duration{}));
+  for (int attempt = 1; attempt < std::min(3.0, number_of(caller, prefix + kAttemptsSetting));
+       ++attempt, backoff *= number_of(caller, prefix + "retry.factor"))
+    lost += std::min(from_seconds(backoff), time_of("retry.cap").value_or(core::Duration{}));
+  return lost;
 }
 
 // A timer skips its turn while it waits for a node that has died, and a trial seldom strikes just then.
 std::string doubt_about_timers(const Design& design) {
-  for (const DataUse& use : trace_data(design.system)) {
+  DataUses calls = trace_data(design.system);
+  calls.append_range(trace_locks(design.system));
+  for (const DataUse& use : calls) {
     if (use.period == core::Duration{} || use.path.size() != 1 || use.store == nullptr) continue;
-    const std::string prefix = world::connection_prefix(use.store->name);
-    core::Duration wait{};
-    core::parse(setting_of(*use.origin, prefix + "timeout"), wait);
-    // A client library tries another node by itself.
-    if (core::Duration attempt{};
-        core::parse(setting_of(*use.origin, prefix + "attempt_timeout"), attempt))
-      wait = std::min(wait, attempt);
-    if (wait > std::max(use.period, time_to_resume(design)))
+    if (const core::Duration wait = time_lost_in_call(*use.origin, *use.store);
+        wait > allowed_wait(design, use))
       return "if a node of " + wording::group(use.store->name) + " dies while a timer of " +
              wording::group(use.origin->name) + " calls it, that timer stops for " +
-             wording::time(wait) + ". Give that call a timeout within its period.";
+             wording::time(wait) + ". Give that call a timeout and a backoff within its period.";
   }
   return "";
 }

@@ -467,6 +467,8 @@ const KnownDesign kKnownDesigns[] = {
     {"deadlock-delays-requests", "", "ms. But `api` waits for the lock"},
     {"callbacks-deadlock-a-pool", "", "Long after that"},
     {"chance-queue-opens-a-breaker", "", "Long after that"},
+    {"job-waits-for-a-dead-holder", "", "`cron.to.zk.session_timeout`"},
+    {"job-backs-off-for-long", "", "a backoff within its period"},
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
