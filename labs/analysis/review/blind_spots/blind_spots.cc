@@ -562,37 +562,4 @@ bool reads_written_store(const world::System& system) {
   });
 }
 
-std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Duration patience) {
-  const DataUses uses = trace_data(system);
-  for (const DataUse& claim : uses) {
-    const auto depends_on_it = [&](const DataUse& use) {
-      return use.action.is_conditional() && use.tested && uses[*use.tested].meets(claim);
-    };
-    const bool excludes_others =
-        claim.function == Function::create ||
-        (claim.writes() && (claim.is_key_guarded() || std::ranges::any_of(uses, depends_on_it)));
-    if (!excludes_others || claim.has_new_keys() || claim.store == nullptr) continue;
-    const auto lasts_too_long = [&](const Period& ttl) {
-      return ttl.group == claim.store->name && ttl.length > patience;
-    };
-    bool is_given_back = false,
-         is_swept =
-             claim.is_volatile() && std::ranges::none_of(cache_lifetimes(system), lasts_too_long);
-    for (const DataUse& use : uses) {
-      if (!use.writes() || use.step == claim.step || !use.meets(claim) ||
-          (use.function != Function::del && claim.function == Function::create))
-        continue;
-      if (use.request == claim.request) is_given_back = true;
-      else if (use.timing == Timing::timer && use.period <= patience) is_swept = true;
-    }
-    if (is_given_back && !is_swept)
-      return spot_at(claim,
-                     "leaves " + wording::group(claim.key) +
-                         " behind if its node dies before it gives that back, and later requests "
-                         "are then turned away",
-                     "Use a lock, which expires.");
-  }
-  return std::nullopt;
-}
-
 }  // namespace review

@@ -17,8 +17,6 @@ struct BlindSpot {
 // Those that are certain come first.
 std::vector<BlindSpot> durability_blind_spots(const world::System& system);
 std::vector<BlindSpot> consistency_blind_spots(const world::System& system, Consistency required);
-// A row that a handler uses as a lock, and that nothing removes within that time if its node dies.
-std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Duration patience);
 // Whether any store is both read and written. If none is, no read can be stale.
 bool reads_written_store(const world::System& system);
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "labs/analysis/review/proofs/lineage.h"
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -23,6 +25,14 @@ bool is_in_cycle(const std::vector<NestedLocks>& all, const NestedLocks& first) 
   return reached.contains(&first);
 }
 
+// A step that comes only after a test of the claim cannot remove one that was left behind.
+bool is_stopped_by(const DataUses& uses, const DataUse& claim, const DataUse& step) {
+  return std::ranges::any_of(uses, [&](const DataUse& test) {
+    const bool is_own_claim = test.writes() && test.function == claim.function && test.meets(claim);
+    return test.precedes(step) && (is_own_claim || (is_check(test) && test.meets(claim)));
+  });
+}
+
 }  // namespace
 
 std::optional<BlindSpot> possible_deadlock(const world::System& system) {
@@ -34,6 +44,40 @@ std::optional<BlindSpot> possible_deadlock(const world::System& system) {
                          " while its request holds " + wording::group(locks.held.key) +
                          ", and so two requests can wait for each other",
                      "Take all locks in one order, or take only one.");
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Duration patience) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& claim : uses) {
+    const auto depends_on_it = [&](const DataUse& use) {
+      return use.action.is_conditional() && use.tested && uses[*use.tested].meets(claim);
+    };
+    const bool excludes_others =
+        claim.function == Function::create ||
+        (claim.writes() && (claim.is_key_guarded() || std::ranges::any_of(uses, depends_on_it)));
+    if (!excludes_others || claim.has_new_keys() || claim.store == nullptr) continue;
+    const auto lasts_too_long = [&](const Period& ttl) {
+      return ttl.group == claim.store->name && ttl.length > patience;
+    };
+    bool is_given_back = false,
+         is_swept =
+             claim.is_volatile() && std::ranges::none_of(cache_lifetimes(system), lasts_too_long);
+    for (const DataUse& use : uses) {
+      if (!use.writes() || use.step == claim.step || !use.meets(claim) ||
+          (use.function != Function::del && claim.function == Function::create))
+        continue;
+      if (use.request == claim.request) is_given_back = true;
+      else if (use.timing == Timing::timer && use.period <= patience)
+        is_swept |= !is_stopped_by(uses, claim, use);
+    }
+    if (is_given_back && !is_swept)
+      return spot_at(claim,
+                     "leaves " + wording::group(claim.key) +
+                         " behind if its node dies before it gives that back, and later requests "
+                         "are then turned away",
+                     "Use a lock, which expires.");
+  }
   return std::nullopt;
 }
 

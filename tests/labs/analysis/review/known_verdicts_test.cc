@@ -467,6 +467,7 @@ const KnownDesign kKnownDesigns[] = {
     {"deadlock-delays-requests", "", "ms. But `api` waits for the lock"},
     {"callbacks-deadlock-a-pool", "", "Long after that"},
     {"chance-queue-opens-a-breaker", "", "Long after that"},
+    {"two-jobs-share-a-flag", "", "leaves `busy` behind"},
     {"job-waits-for-a-dead-holder", "", "`cron.to.zk.session_timeout`"},
     {"job-backs-off-for-long", "", "a backoff within its period"},
     {"three-random-attempts", "survive", "does not answer in time"},
