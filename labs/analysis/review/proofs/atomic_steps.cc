@@ -127,7 +127,7 @@ bool AtomicStep::is_of_handler() const {
 
 bool AtomicStep::is_final() const {
   return use.store != nullptr && guarantees(*use.store, core::Property::linearizable) &&
-         guarantees(*use.store, core::Property::durable);
+         guarantees(*use.store, core::Property::durable) && !loss_in_buffers(use);
 }
 
 std::size_t AtomicStep::shared_hops(const AtomicStep& other) const {

@@ -58,8 +58,9 @@ struct AtomicStep {
   std::optional<BlindSpot> loss_on_the_way{};
 
   bool is_of_handler() const;
-  bool is_final()
-      const;  // Its store neither takes it back in a failover, nor hides it from others.
+  // It is confirmed only once its store has it, and that store neither takes it back in a failover, nor
+  // hides it from others.
+  bool is_final() const;
   const std::string& endpoint() const { return use.path.front().request; }
   // How many hops of their paths are the same.
   std::size_t shared_hops(const AtomicStep& other) const;
