@@ -286,7 +286,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   }
   if ((write.function == Function::add || write.function == Function::append) && !write.is_marked())
     return spot("counts twice if a message comes again",
-                "Note each message's `{id}` in the same transaction.");
+                "Note each message's `{id}` in the same transaction, and never delete that.");
   if (follows_an_update(uses, write) && is_untraceable(uses, write))
     return spot("ends up wrong if messages come out of order",
                 "To have this checked, pass the user's `{value}` on unchanged.");

@@ -95,25 +95,29 @@ std::string mark_key(const std::vector<KeyOperation>& transaction, const KeyOper
   return "";
 }
 
-// The marks of single requests may be swept, long after any retry.
+// The items of a sweep are only the keys that its scan finds.
+bool can_hit(const DataUses& uses, const DataUse& write, const DataUse& target) {
+  const bool is_swept_elsewhere =
+      write.key == "{item}" && write.source && uses[*write.source].searches() &&
+      uses[*write.source].has_same_store(target) && !uses[*write.source].meets(target);
+  return write.writes() && write.meets(target) && !is_swept_elsewhere;
+}
+
+// A sweep cannot tell an old mark from one whose message is about to come again.
 bool can_lose_mark(const DataUses& uses, const DataUse& marked) {
   const DataUse mark{.request = marked.request,
                      .service = marked.service,
                      .store = marked.store,
                      .key = marked.mark};
-  if (mark.has_new_keys()) return mentions(mark.key, kIdOfChange);
-  return std::ranges::any_of(uses, [&](const DataUse& use) {
-    return use.meets(mark) &&
-           (use.function == Function::del || (use.function == Function::put && use.value.empty()));
-  });
+  return mentions(mark.key, kIdOfChange) || std::ranges::any_of(uses, [&](const DataUse& use) {
+           return can_hit(uses, use, mark) &&
+                  (use.function == Function::del ||
+                   (use.function == Function::put && use.value.empty()));
+         });
 }
 
-// The items of a sweep are only the keys that its scan finds.
 bool is_changed_by(const DataUses& uses, const DataUse& write, const DataUse& other) {
-  const bool is_swept_elsewhere =
-      other.key == "{item}" && other.source && uses[*other.source].searches() &&
-      uses[*other.source].has_same_store(write) && !uses[*other.source].meets(write);
-  return other.writes() && other.step != write.step && other.meets(write) && !is_swept_elsewhere &&
+  return can_hit(uses, other, write) && other.step != write.step &&
          std::tie(other.function, other.value) != std::tie(write.function, write.value) &&
          std::ranges::none_of(other.path, &Hop::is_undo);
 }

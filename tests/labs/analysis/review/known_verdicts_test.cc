@@ -471,6 +471,7 @@ const KnownDesign kKnownDesigns[] = {
     {"job-waits-for-a-dead-holder", "", "`cron.to.zk.session_timeout`"},
     {"job-backs-off-for-long", "", "a backoff within its period"},
     {"claim-in-a-write-back-cache", "", "No run breaks the rule"},
+    {"young-marks-are-swept", "", "never delete that"},
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
