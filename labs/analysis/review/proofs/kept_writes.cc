@@ -221,10 +221,20 @@ std::vector<BlindSpot> gaps_in_kept_writes(const world::System& system) {
 std::optional<BlindSpot> visible_overwrite(const world::System& system, Consistency required) {
   for (const Lineage& lineage : Lineage::variants(system))
     for (const DataUse* const step : lineage.all(is_lasting_effect)) {
-      const auto shows_it = [&](const DataUse& read) {
-        return read.is_answer && read.meets(*step);
+      const auto is_shown = [&](const DataUse& write) {
+        return write.writes() && std::ranges::any_of(lineage.uses(), [&](const DataUse& read) {
+                 return read.is_answer && read.meets(write);
+               });
       };
-      if (!step->writes() || std::ranges::none_of(lineage.uses(), shows_it)) continue;
+      // No user knows if work in the background is skipped, or if the flag that asks for it is cleared too soon.
+      const auto is_shown_later = [&](const DataUse& write) {
+        return write.request == step->request && write.timing != Timing::awaited &&
+               !write.is_volatile() && is_shown(write);
+      };
+      if (step->timing != Timing::awaited && std::ranges::any_of(lineage.uses(), is_shown_later))
+        for (const auto find : {gap_in_conditions, gap_in_move})
+          if (auto gap = find(lineage, *step)) return gap;
+      if (!is_shown(*step)) continue;
       // No later message comes to correct such a copy.
       if (step->is_sent_as_message() && lineage.may_get_fallback(*step, &DataUse::value))
         return takes_fallback(*step);

@@ -8,7 +8,7 @@
 namespace review {
 
 std::vector<BlindSpot> gaps_in_kept_writes(const world::System& system);
-// The first such step that destroys a value which some user reads.
+// The first such step that destroys or skips a value which some user reads.
 std::optional<BlindSpot> visible_overwrite(const world::System& system, Consistency required);
 
 // The parts of the proof.
