@@ -4,6 +4,7 @@
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/proofs/lineage.h"
+#include "labs/analysis/review/proofs/order.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
@@ -13,6 +14,53 @@
 
 namespace review {
 namespace {
+
+// The writes that this one can undo if its message is late. Rows of one request meet only its own steps. A timer
+// that sweeps a set or resets a counter does not mind what comes just before it.
+Steps rivals_of_message(const DataUses& uses, const DataUse& write) {
+  if (write.timing == DataUse::Timing::awaited || !write.is_sent_as_message() ||
+      write.is_volatile())
+    return {};
+  Steps rivals;
+  for (const DataUse& other : uses) {
+    const bool is_own_step = other.step == write.step && other.key == write.key;
+    const bool is_sweep = other.timing == DataUse::Timing::timer && !other.is_sent_as_message() &&
+                          write.function != core::Function::put;
+    if (can_undo(write, other) && !is_sweep && !is_undo(other) &&
+        (is_own_step ? !write.has_private_key() : write.is_rewritten))
+      rivals.push_back(&other);
+  }
+  return rivals;
+}
+
+// A write that a user waits for overtakes every message, unless its own message then sets that right.
+std::string advice_against_rivals(const DataUses& uses, const DataUse& write, const Steps& rivals) {
+  for (const DataUse* const rival : rivals) {
+    const auto corrects_it = [&](const DataUse& later) {
+      return later.request == rival->request && later.is_sent_as_message() && later.writes() &&
+             later.meets(write);
+    };
+    const bool is_unchecked =
+        rival->timing == DataUse::Timing::awaited && std::ranges::none_of(uses, corrects_it);
+    if (rival->is_sent_as_message() || is_unchecked)
+      if (std::string advice = advice_for_order(uses, write, *rival); !advice.empty())
+        return advice;
+  }
+  return "";
+}
+
+// A sweep or a cache forgets the oldest marks first.
+bool is_behind_fading_mark(const DataUses& uses, const DataUse& write) {
+  return std::ranges::any_of(uses, [&](const DataUse& mark) {
+    const auto deletes_it = [&](const DataUse& use) {
+      return use.function == core::Function::del && use.meets(mark);
+    };
+    return mark.depends_on_value() && mentions(mark.key, "{id}") && mark.store != nullptr &&
+           mark.is_sent_as_message() && (mark.precedes(write) || is_atomic_with(mark, write)) &&
+           (is_check(mark) || write.is_conditional) &&
+           (mark.is_volatile() || std::ranges::any_of(uses, deletes_it));
+  });
+}
 
 // The read that its value comes from, or an earlier write of the same value. Null if it is no copy.
 const DataUse* original_of(const DataUses& uses, const DataUse& write) {
@@ -54,18 +102,6 @@ bool can_leave_behind(const DataUses& uses, const DataUse& change, const DataUse
   return std::ranges::none_of(uses, [&](const DataUse& write) {
     return write.request == change.request && renews(write, copy) &&
            (!follows_from(original.key, copy.key) || follows_from(change.key, write.key));
-  });
-}
-
-// A log keeps the order only of messages with the same key.
-bool is_partitioned_by_row(const DataUses& uses, const DataUse& write) {
-  return std::ranges::all_of(uses, [&](const DataUse& message) {
-    if (message.function != core::Function::send ||
-        message.shared_hops(write) < message.path.size())
-      return true;
-    const bool has_one_key = variants_of(message.key, *message.origin) == 1 &&
-                             !DataUse{.key = message.key}.has_new_keys();
-    return has_one_key || follows_from(message.key, write.key);
   });
 }
 
@@ -186,16 +222,35 @@ std::optional<BlindSpot> relaxation_of(const world::System& system, const DataUs
 
 }  // namespace
 
+const DataUse* drained_scan(const DataUses& uses, const DataUse& write) {
+  for (const DataUse& scan : uses)
+    for (const DataUse& step : uses)
+      if (scan.searches() && scan.precedes(write) && !scan.meets(write) &&
+          step.request == scan.request && step.function == core::Function::del && step.meets(scan))
+        return &scan;
+  return nullptr;
+}
+
 // A timer has no key of its own, and a scan gives it only the first ones, unless it deletes them.
 bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
                 const DataUse& copy) {
-  if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy))
+  // A claim that nobody gives back would stop it for good. That of a tick is a new one each time.
+  const auto may_stop_it = [&](const DataUse& check) {
+    return is_check(check) && !check.has_new_keys() && check.precedes(write);
+  };
+  if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy) ||
+      std::ranges::any_of(uses, may_stop_it) || drained_scan(uses, write) != nullptr)
     return false;
   if (write.source && mentions(write.key, "{item}")) {
     const DataUse& list = uses[*write.source];
     const DataUse& listed = list.meets(copy) ? copy : original;
     if (!list.meets(listed) || list.leaves_out(listed)) return false;
     if (write.function == core::Function::del && &listed == &copy) return true;
+    // A row that is deleted is in no later scan.
+    const auto deletes_row = [&](const DataUse& use) {
+      return use.function == core::Function::del && use.meets(original);
+    };
+    if (&listed != &copy && std::ranges::any_of(uses, deletes_row)) return false;
   }
   return variants_of(write.key, *write.origin) >= variants_of(copy.key, *copy.origin);
 }
@@ -346,33 +401,24 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
   return std::nullopt;
 }
 
-bool overwrites_from_message(const DataUse& write) {
-  return write.timing != DataUse::Timing::awaited && write.is_sent_as_message() &&
-         write.function == core::Function::put && !write.is_volatile() &&
-         (write.is_rewritten || (!write.has_private_key() && mentions(write.value, "{"))) &&
-         !(write.is_marked() && write.arrives_in_order());
+bool overwrites_from_message(const DataUses& uses, const DataUse& write) {
+  return !rivals_of_message(uses, write).empty();
 }
 
-const world::Group* group_that_can_overtake(const DataUse& write) {
-  if (!overwrites_from_message(write)) return nullptr;
-  const auto sent = std::ranges::find(write.path, false, &Hop::is_awaited);
-  for (const Hop& hop : std::span(sent + 1, write.path.end()))
-    if (hop.caller->shard_size() > 1 && !hop.caller->contract.offer.is_topic() &&
-        (hop.is_of_handler || !hop.caller->kind->has_local_store))
-      return hop.caller;
-  if (write.service->shard_size() > 1) return write.service;
-  // Without a leader, a node that wakes up takes an old attempt for the newest write.
-  const world::Group& store = *write.store;
-  return store.kind->has_local_store && store.copies() > 1 && store.kind->leading_role.empty() &&
-                 !guarantees(store, core::Property::linearizable)
-             ? &store
-             : nullptr;
+const world::Group* group_that_can_overtake(const DataUses& uses, const DataUse& write) {
+  // Whoever takes the message over leaves the same mark, which turns the late write away.
+  if (!overwrites_from_message(uses, write) || write.is_marked()) return nullptr;
+  return group_with_late_writes(write);
 }
 
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required) {
   const DataUses uses = trace_data(system);
   for (const DataUse& write : uses) {
-    if (!overwrites_from_message(write) || !is_served_later(uses, write)) continue;
+    const Steps rivals = rivals_of_message(uses, write);
+    if (rivals.empty() || !is_served_later(uses, write)) continue;
+    std::string advice = advice_against_rivals(uses, write, rivals);
+    // A mark turns a message away that comes again. It does nothing for the order of two messages.
+    if (advice.empty() && write.is_marked()) continue;
     // Even a single reader of a log goes back to its last commit after a crash.
     if (required > Consistency::eventual)
       return spot_at(
@@ -392,31 +438,27 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
               (other.function != core::Function::add && !other.meets(write)));
     };
     if (std::ranges::none_of(uses, is_other_copy) || std::ranges::any_of(uses, repairs)) continue;
-    const std::string clause = "overwrites a newer " + wording::group(write.key) +
-                               " for good if an old message is held up";
-    if (group_that_can_overtake(write) != nullptr || !write.arrives_in_order())
-      return spot_at(write, clause,
-                     "Let a timer write it again, or send it only through logs and single nodes.");
-    if (!is_partitioned_by_row(uses, write))
-      return spot_at(write, clause, "Give its messages the key of that row.");
+    if (group_that_can_overtake(uses, write) != nullptr)
+      advice = "Let a timer write it again, or send it only through logs and single nodes.";
+    if (advice.empty() && is_behind_fading_mark(uses, write))
+      advice =
+          "Keep its marks for good, or use none. Otherwise only the newer messages are turned "
+          "away when they come again.";
+    if (!advice.empty())
+      return spot_at(write,
+                     "overwrites a newer " + wording::group(write.key) +
+                         " for good if an old message is held up",
+                     advice);
   }
   return std::nullopt;
 }
 
 const Hop* retry_that_overtakes(const world::System& system, const DataUses& uses,
                                 const DataUse& write) {
-  using core::Function;
   if (write.timing != DataUse::Timing::awaited || write.is_volatile() || !write.can_change() ||
       !write.store->kind->has_local_store || is_recognized(uses, write) || write.is_marked())
     return nullptr;
-  const auto differs = [&](const DataUse& other) {
-    if (!other.writes() || !other.meets(write)) return false;
-    if (write.function == Function::create) return other.function == Function::del;
-    if (write.function == Function::del) return other.function != Function::del;
-    return write.function == Function::put &&
-           (other.function != Function::put || other.value != write.value ||
-            mentions(write.value, "{"));
-  };
+  const auto differs = [&](const DataUse& other) { return can_undo(write, other); };
   const auto reads_it = [&](const DataUse& read) { return read.reads() && read.meets(write); };
   return std::ranges::any_of(uses, differs) && std::ranges::any_of(uses, reads_it)
              ? first_retry(system, write.path)

@@ -8,6 +8,8 @@ namespace review {
 // It sees each write that was confirmed before it, without the help of a session.
 bool is_fresh(const world::System& system, const DataUses& uses, const DataUse& read);
 
+// The scan of flags or orders that leads to this write, if its request deletes them. Otherwise null.
+const DataUse* drained_scan(const DataUses& uses, const DataUse& write);
 // Whether that step of a timer writes every key of the copy anew.
 bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
                 const DataUse& copy);
@@ -34,12 +36,10 @@ std::optional<BlindSpot> copy_of_stale_read(const world::System& system, Consist
 // A search seldom leaves a copy behind for good, since a later write or a hint makes up for it.
 std::optional<BlindSpot> store_without_repair(const world::System& system, Consistency required);
 
-// Whether a message makes it replace a value that other messages change too.
-bool overwrites_from_message(const DataUse& write);
-// A node that has paused with a message makes its write after a peer has made a later one, and no broker can
-// stop that (Kleppmann, How to do distributed locking, 2016).
-// This is the first group with several nodes between the message and that write. Null if there is none.
-const world::Group* group_that_can_overtake(const DataUse& write);
+// Whether a message makes it change a key that others change too, and their order matters.
+bool overwrites_from_message(const DataUses& uses, const DataUse& write);
+// As group_with_late_writes(). Null if a late write can do no harm.
+const world::Group* group_that_can_overtake(const DataUses& uses, const DataUse& write);
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required);
 
 // Likewise, an attempt that its caller has given up on may write after the retry, and after later requests.

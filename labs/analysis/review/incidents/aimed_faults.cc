@@ -90,8 +90,9 @@ Episodes alternate_halves(const world::World& world) {
 Episodes stall_subscribers(const world::World& world) {
   const world::System& system = world.system();
   Nodes nodes;
-  for (const DataUse& use : trace_data(system))
-    if (const world::Group* const group = group_that_can_overtake(use))
+  const DataUses uses = trace_data(system);
+  for (const DataUse& use : uses)
+    if (const world::Group* const group = group_that_can_overtake(uses, use))
       nodes.push_back(nodes_of(system, group->name).front());
   if (nodes.empty()) return {};
   std::ranges::sort(nodes);

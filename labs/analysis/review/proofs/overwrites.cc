@@ -9,6 +9,7 @@
 
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/proofs/kept_writes.h"
+#include "labs/analysis/review/proofs/order.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
@@ -189,30 +190,6 @@ bool is_sweep(const Lineage& lineage, const DataUse& step, const DataUse& victim
          (victim.function == Function::add || is_processed);
 }
 
-// A queue hands out the next message while an earlier one waits for its second delivery. A log keeps the order
-// only for one topic, one subscriber and one key.
-bool arrive_in_order(const Lineage& lineage, const DataUse& step, const DataUse& victim) {
-  const auto deliveries_of = [](const DataUse& write) {
-    std::vector<std::tuple<const world::Group*, std::string, const world::Group*>> deliveries;
-    for (const Hop& hop : write.path)
-      if (hop.caller->contract.offer.is_topic())
-        deliveries.emplace_back(hop.caller, hop.request, hop.callee);
-    return deliveries;
-  };
-  const auto message_keys_of = [&](const DataUse& write) {
-    std::vector<std::string> keys;
-    for (const DataUse* const earlier : lineage.way_to(write))
-      if (earlier->function == Function::send) keys.push_back(earlier->key);
-    return keys;
-  };
-  const auto is_one_for_its_row = [&](const std::string& key) {
-    return follows_from(key, step.key);
-  };
-  return step.arrives_in_order() && deliveries_of(step) == deliveries_of(victim) &&
-         message_keys_of(step) == message_keys_of(victim) &&
-         std::ranges::all_of(message_keys_of(step), is_one_for_its_row);
-}
-
 // Only a user who waits can be taken to mean the keys that a read has found.
 bool has_chosen_key(const Lineage& lineage, const DataUse& step) {
   if (mentions_any(step.key, {"{second}", "{shard}"}) || !lineage.tells_items_apart(step))
@@ -260,11 +237,11 @@ Gap gap_in_command(const Lineage& lineage, const DataUse& step, const Steps& vic
   for (const DataUse* const victim : victims) {
     if (victim->timing == Timing::awaited)
       if (Gap gap = gap_in_background(lineage, step, *victim)) return gap;
-    if (victim->timing == Timing::message && !arrive_in_order(lineage, step, *victim))
+    if (victim->timing != Timing::message) continue;
+    if (std::string advice = advice_for_order(lineage.uses(), step, *victim); !advice.empty())
       return spot_at(step,
                      "overwrites a newer " + key + " if an old message comes again or comes late",
-                     "Send all its changes through one topic of a log, which keeps the messages of "
-                     "a key in order.");
+                     std::move(advice));
   }
   return std::nullopt;
 }

@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/proofs/lineage.h"
+#include "labs/analysis/review/proofs/order.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -76,15 +77,6 @@ bool reaches(const Lineage& lineage, const DataUse& change, const DataUse& row,
   return only_counts ? !writes.empty() : always_leads_to_one(lineage, change, writes);
 }
 
-// Two topics have no order between them, even in a log.
-bool can_be_overtaken(const Lineage& lineage, const DataUse& view) {
-  return std::ranges::any_of(lineage.writes_to(view), [&](const DataUse* other) {
-    return other->function != view.function && other->timing != DataUse::Timing::awaited &&
-           other->is_sent_as_message() && !is_undo(*other) &&
-           (other->step.handler != view.step.handler || !view.arrives_in_order());
-  });
-}
-
 std::optional<BlindSpot> gap_in_view(const Lineage& lineage, const DataUse& view) {
   for (const DataUse* const row : originals_of(lineage, view))
     for (const DataUse* const change : lineage.writes_to(*row))
@@ -94,10 +86,37 @@ std::optional<BlindSpot> gap_in_view(const Lineage& lineage, const DataUse& view
                            wording::group(view.store->name) + " as it is after " +
                            describe_action(change->step, change->action),
                        "Publish each such change, and apply it whatever its value.");
-  if (!can_be_overtaken(lineage, view)) return std::nullopt;
+  for (const DataUse* const other : lineage.writes_to(view)) {
+    if (other->function == view.function || other->timing == DataUse::Timing::awaited ||
+        !other->is_sent_as_message() || is_undo(*other))
+      continue;
+    if (std::string advice = advice_for_order(lineage.uses(), view, *other); !advice.empty())
+      return spot_at(view,
+                     "ends up with a wrong " + name_of_key(view) + " if messages come out of order",
+                     std::move(advice));
+  }
+  return std::nullopt;
+}
+
+// A poller never comes back to a key whose flag it has deleted. So, like a subscriber, it must not copy one
+// key twice at a time, or the older value may be written last.
+std::optional<BlindSpot> gap_in_polled_view(const Lineage& lineage, const DataUse& view) {
+  const DataUse *const original = lineage.source_of(view), *const scan =
+                                                               drained_scan(lineage.uses(), view);
+  if (original == nullptr || scan == nullptr || view.function != Function::put ||
+      lineage.is_private(*original) || lineage.writes_to(*original).empty() ||
+      lineage.check_of(view) != nullptr)
+    return std::nullopt;
+  const auto is_one_of_several = [](const DataUse* flag) {
+    return flag->function != Function::del && flag->has_new_keys();
+  };
+  if (std::ranges::none_of(lineage.writes_to(*scan), is_one_of_several) &&
+      group_with_late_writes(view) == nullptr)
+    return std::nullopt;
   return spot_at(view,
-                 "ends up with a wrong " + name_of_key(view) + " if messages come out of order",
-                 "Send all its changes through one topic of a log.");
+                 "may copy " + name_of_key(*original) +
+                     " twice at a time, and then keeps the older value for good",
+                 "Give each key one flag, and let only single nodes copy it.");
 }
 
 }  // namespace
@@ -107,10 +126,12 @@ std::optional<BlindSpot> diverging_view(const world::System& system, Consistency
   const DataUses& uses = lineage.uses();
   for (const DataUse& view : uses) {
     const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
-    if (view.timing == DataUse::Timing::awaited || !view.is_sent_as_message() || !is_row(view) ||
-        !is_served_later(uses, view) || std::ranges::any_of(uses, repairs))
+    if (view.timing == DataUse::Timing::awaited || !is_row(view) || !is_served_later(uses, view) ||
+        std::ranges::any_of(uses, repairs))
       continue;
-    if (auto gap = gap_in_view(lineage, view)) return gap;
+    if (auto gap = view.is_sent_as_message() ? gap_in_view(lineage, view)
+                                             : gap_in_polled_view(lineage, view))
+      return gap;
   }
   return std::nullopt;
 }

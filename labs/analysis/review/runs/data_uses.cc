@@ -87,13 +87,6 @@ bool DataUse::precedes(const DataUse& later) const {
          std::ranges::all_of(std::span(path).subspan(fork), &Hop::is_awaited);
 }
 
-bool DataUse::arrives_in_order() const {
-  return std::ranges::none_of(path, [](const Hop& hop) {
-    return hop.callee != nullptr && hop.callee->contract.offer.is_topic() &&
-           !hop.callee->kind->descriptor.keeps_order;
-  });
-}
-
 void DataUse::take_other_source(std::size_t index) {
   const std::size_t other = other_sources[index];
   if (tested && (tested == source || tested == counter)) tested = other;

@@ -98,8 +98,6 @@ struct DataUse {
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   // Also if a timer has sent that message.
   bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }
-  // A log holds up a partition until its message is done. Other brokers hand out the next one.
-  bool arrives_in_order() const;
   bool is_marked() const { return !mark.empty(); }
   bool is_guarded() const { return !guards.empty(); }
   bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }
