@@ -282,36 +282,6 @@ Judgment judge_availability(Examination& examination) {
   return result;
 }
 
-// Why a search that finds nothing is not enough.
-std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
-  std::vector<BlindSpot> doubts =
-      consistency_blind_spots(design.system, *design.requirements.consistency);
-  for (const auto find :
-       {stale_copy, store_without_sessions, relaxed_read, store_without_repair, unchanging_keys})
-    if (const auto spot = find(design.system, *design.requirements.consistency))
-      doubts.push_back(*spot);
-  for (const DataUse& use : trace_data(design.system))
-    if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
-      doubts.push_back(
-          {use.service->name,
-           "each node of " + wording::group(use.service->name) + " answers from its own memory",
-           "Read from a store."});
-  if (const auto timeout = untried_timeout(design.system);
-      timeout && design.requirements.consistency != Consistency::eventual)
-    doubts.push_back(*timeout);
-  for (const auto find : {loss_before_read, stale_cache, gap_in_isolation, late_overwrite,
-                          copy_of_stale_read, late_attempt, late_write_before_check, moved_key,
-                          fallback_around_read, visible_overwrite, diverging_view, visible_refusal})
-    if (const auto spot = find(design.system, *design.requirements.consistency))
-      doubts.push_back(*spot);
-  if (design.requirements.consistency < Consistency::linearizable) return doubts;
-  if (const auto split = split_commit(design.system)) doubts.push_back(*split);
-  for (const std::string& reason : doubts_about_linearizability(design.system))
-    doubts.push_back(
-        {"", reason, "Change that, or raise the assumption `search_runs` to see an anomaly."});
-  return doubts;
-}
-
 // Over copies that may lag, an anomaly can take three faults in the right order.
 bool needs_long_search(const Design& design) {
   return design.requirements.consistency != Consistency::eventual &&
@@ -535,6 +505,35 @@ std::string title_of(Topic topic, const Requirements& requirements) {
 }
 
 }  // namespace
+
+std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
+  std::vector<BlindSpot> doubts =
+      consistency_blind_spots(design.system, *design.requirements.consistency);
+  for (const auto find :
+       {stale_copy, store_without_sessions, relaxed_read, store_without_repair, unchanging_keys})
+    if (const auto spot = find(design.system, *design.requirements.consistency))
+      doubts.push_back(*spot);
+  for (const DataUse& use : trace_data(design.system))
+    if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
+      doubts.push_back(
+          {use.service->name,
+           "each node of " + wording::group(use.service->name) + " answers from its own memory",
+           "Read from a store."});
+  if (const auto timeout = untried_timeout(design.system);
+      timeout && design.requirements.consistency != Consistency::eventual)
+    doubts.push_back(*timeout);
+  for (const auto find : {loss_before_read, stale_cache, gap_in_isolation, diverging_view,
+                          late_overwrite, copy_of_stale_read, late_attempt, late_write_before_check,
+                          moved_key, fallback_around_read, visible_overwrite, visible_refusal})
+    if (const auto spot = find(design.system, *design.requirements.consistency))
+      doubts.push_back(*spot);
+  if (design.requirements.consistency < Consistency::linearizable) return doubts;
+  if (const auto split = split_commit(design.system)) doubts.push_back(*split);
+  for (const std::string& reason : doubts_about_linearizability(design.system))
+    doubts.push_back(
+        {"", reason, "Change that, or raise the assumption `search_runs` to see an anomaly."});
+  return doubts;
+}
 
 std::vector<Verdict> pending_verdicts(const Design& design) {
   const Requirements& required = design.requirements;
