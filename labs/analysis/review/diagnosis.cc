@@ -200,7 +200,7 @@ Cause with_held_workers(Cause cause, const LoadResult& load) {
                : ".") +
       describe_wait(load.system, *load.system.find(load.busiest.group), *hop);
   if (is_busy) cause.suspects.push_back(hop->name);
-  else cause.needs_workers = !hop->contract.offer.is_lock();
+  else cause.needs_workers = cause.has_enough_cores = !hop->contract.offer.is_lock();
   return cause;
 }
 

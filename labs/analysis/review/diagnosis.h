@@ -10,7 +10,8 @@ struct Cause {
   std::vector<std::string> suspects{};  // Other groups in which a remedy might help.
   double growth = 2;                    // If it lacks capacity: how many times as much it needs.
   double severity = 1;                  // Less for an outage that ends.
-  bool needs_workers = false;  // Rather than nodes, which would each have a queue of their own.
+  bool needs_workers = false;     // Rather than nodes, which would each have a queue of their own.
+  bool has_enough_cores = false;  // For more workers, since those would only wait.
   bool may_be_storm = false;  // Without repeated calls, it may have all the capacity that it needs.
   std::string_view heading{};  // A few words for the verdict, where its type says too little.
 };

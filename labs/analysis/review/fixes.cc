@@ -64,7 +64,8 @@ std::vector<Changes> alternatives_for(const Cause& cause, const Design& design) 
     Design changed = design;
     Changes changes;
     for (const std::string& group : groups)
-      if (const Change change{remedy, group, cause.growth}; !apply_change(change, changed).empty())
+      if (const Change change{remedy, group, cause.growth, cause.has_enough_cores};
+          !apply_change(change, changed).empty())
         changes.push_back(change);
     if (!changes.empty()) alternatives.push_back(changes);
     if (alternatives.size() == kMaxAlternatives) break;

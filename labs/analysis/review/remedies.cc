@@ -253,13 +253,14 @@ void raise_concurrency(const world::System& system, world::Group& subscriber, st
 }
 
 // With enough cores to keep them all busy.
-std::size_t set_workers(const world::System& system, world::Group& group, std::size_t count) {
+std::size_t set_workers(const world::System& system, world::Group& group, std::size_t count,
+                        bool has_enough_cores) {
   const std::string setting(group.kind->descriptor.workers.count);
   change_settings(group, {{setting, std::to_string(count)}});
   const auto workers = static_cast<std::size_t>(number_of(group, setting));
   const auto cores =
       static_cast<std::size_t>(std::ceil(static_cast<double>(workers) * cpu_share_of(group)));
-  if (cores > machine_to_buy(system.machine_of(group)).cores)
+  if (!has_enough_cores && cores > machine_to_buy(system.machine_of(group)).cores)
     group.change_machine("cores", std::to_string(cores));
   raise_concurrency(system, group, workers);
   return workers;
@@ -335,7 +336,7 @@ std::size_t act(const Change& change, const Design& design, world::System& syste
       resize(group, nodes);
       return group.shards;
     case Action::add_workers:
-      return set_workers(system, group, grown(number_of(group, workers)));
+      return set_workers(system, group, grown(number_of(group, workers)), change.has_enough_cores);
     case Action::spread_regions:
       return spread_over_regions(system, choose_regions(design, remedy.nodes));
     case Action::spread_zones:

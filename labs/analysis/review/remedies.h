@@ -12,7 +12,8 @@ std::vector<const Remedy*> remedies_for(const world::System& system, core::Weakn
 struct Change {
   const Remedy* remedy = nullptr;
   std::string group;
-  double growth = 1;  // For a remedy that adds capacity.
+  double growth = 1;              // For a remedy that adds capacity.
+  bool has_enough_cores = false;  // For the workers that it adds.
 };
 
 // Returns the change in words. If it does not apply, changes nothing or would give a system that is
