@@ -6,7 +6,7 @@
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/call_graph.h"
-#include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/trials/hot_keys.h"
 #include "labs/analysis/review/trials/slow_request.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -116,30 +116,6 @@ std::string describe_short_timeout(const LoadResult& load) {
          awaited(slowest_hop(load, users, /*counts_failures=*/false)) + advice;
 }
 
-// Empty unless transactions would hold one key of that store for much of the time.
-std::string describe_hot_row(const LoadResult& load, const world::Group& store) {
-  world::System system = load.system;  // Whose users are started by a command.
-  for (world::Group& users : system.groups)
-    if (is_users(users) && load.outcome.requests_of(users.name) != nullptr)
-      change_settings(users, {{std::string(users.kind->descriptor.load.active), "true"}});
-  const DataUses uses = trace_data(system, load.actions);
-  const DataUse* hottest = nullptr;
-  double most = 0.2;  // Of those that are under way at a time.
-  for (const DataUse& use : uses) {
-    const outcome::Connection* const calls =
-        load.outcome.find_connection(use.service->name, store.name);
-    if (use.store != system.find(store.name) || !use.writes() || !use.is_in_transaction() ||
-        mentions(use.key, "{") || calls == nullptr)
-      continue;
-    const double under_way = use.rate * calls->mean_answer_ms().value_or(1e9) / 1000;
-    if (under_way > std::exchange(most, std::max(most, under_way))) hottest = &use;
-  }
-  if (hottest == nullptr) return "";
-  return " Transactions queue for a row lock in " + wording::group(store.name) + ", since " +
-         wording::group(hottest->service->name) + " changes the same key " +
-         wording::group(hottest->key) + " in each of them. Spread that over several keys.";
-}
-
 std::string full_resource(const Busiest& busiest, const std::string& where) {
   if (busiest.resource == core::Resource::workers) return "all workers of " + where + " are busy";
   if (busiest.resource == core::Resource::inbox)
@@ -229,6 +205,12 @@ std::string describe_distance(const SlowRequests& slow) {
 // Requests spend most of their time in a queue, although the node has room on average.
 Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
   const std::string group = slow.slowest_group();
+  if (const std::string hot_row =
+          describe_hot_row(load, *load.system.find(group), load.hottest_key.share);
+      !hot_row.empty())
+    return {.weakness = {Type::hot_spot, group,
+                         "The slowest requests wait for each other. " + slow.breakdown() + hot_row,
+                         load.point.run}};
   if (slow.share_of(requests::Cause::disk) > 0.1 && holds_data(*load.system.find(group)))
     return {.weakness = {Type::bottleneck, group,
                          "The slowest requests queue for the disk of " + wording::group(group) +
@@ -241,16 +223,6 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
                        slow.breakdown(),
                    load.point.run},
       .needs_workers = true};
-}
-
-// Empty unless that key explains at least half of what the hot node has to do.
-std::string describe_hot_key(const LoadResult& load) {
-  const auto& [key, share] = load.hottest_key;
-  const Busiest& busiest = load.busiest;
-  const auto nodes = static_cast<double>(load.system.find(busiest.group)->count);
-  if (2 * share * nodes * busiest.group_utilization < busiest.utilization) return "";
-  return " " + wording::percent(share) + " of the requests are for the key " + wording::group(key) +
-         ", and more nodes would not share those.";
 }
 
 Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) {
@@ -267,7 +239,7 @@ Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) 
                        (is_hot ? ", while the group is " +
                                      wording::percent(busiest.group_utilization) + " busy."
                                : ".") +
-                       describe_hot_key(load) + breakdown,
+                       (is_hot ? describe_hot_key(load) : "") + breakdown,
                    load.point.run},
       .growth = busiest.utilization / 0.45};
   return with_held_workers(cause, load);
@@ -351,7 +323,7 @@ Cause diagnose_backlog(const LoadResult& load) {
 // A pool is also full if its callee is stuck, or waits for something else.
 bool is_held_back_by_pool(const LoadResult& load) {
   const outcome::Connection& calls = load.pool.calls;
-  if (load.pool.held_share < 0.5 || calls.failed == calls.calls ||
+  if (load.pool.held_share < 0.5 || !load.pool.has_been_answered ||
       calls.held_ms < calls.answer_ms / 2)
     return false;
   const world::Group& callee = *load.system.find(calls.callee);

@@ -41,6 +41,13 @@ std::string broker_that_refuses(const world::System& system, const outcome::Outc
   return "";
 }
 
+bool has_had_answer(const Experiment& experiment, const outcome::Connection& calls,
+                    core::Time until) {
+  const outcome::Outcome whole = experiment.account().between(core::kStart, until);
+  const outcome::Connection* const all = whole.find_connection(calls.caller, calls.callee);
+  return all != nullptr && all->failed < all->calls;
+}
+
 void name_fullest_queue(const LoadResult& load, LoadPoint& point) {
   const double utilization = std::max(load.lock.utilization, load.pool.utilization);
   if (utilization <= point.utilization) return;
@@ -359,6 +366,9 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.busiest = busiest_of(load.system, load.outcome);
   load.lock = busiest_lock(load.system, load.outcome);
   load.pool = fullest_pool(load.system, load.outcome);
+  if (const outcome::Connection& calls = load.pool.calls; calls.calls > 0)
+    load.pool.has_been_answered =
+        calls.failed < calls.calls || has_had_answer(experiment, calls, until);
   load.over_limit = group_over_its_limit(load.system, load.outcome);
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.disks = experiment.disk_shares();
@@ -509,8 +519,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (all.point.holds) add_horizon(experiment, design, all);
   if (all.point.holds) all.jobs = working_jobs(experiment, design);
   all.key_skew = skew;
-  if (!is_good(all.point, design) && is_hot_spot(all))
-    all.hottest_key = find_hottest_key(experiment);
+  if (!is_good(all.point, design)) all.hottest_key = find_hottest_key(experiment);
   all.unbilled = unbilled;
   all.settled = settled;
   all.slow_job = find_slow_job(experiment, all.jobs, began);

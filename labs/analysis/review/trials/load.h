@@ -35,7 +35,7 @@ struct LoadResult {
   std::string unbilled{};               // Messages that have outlasted the run: "for `mail`".
   ActionCounts actions{};
   KeySkew key_skew{};
-  HottestKey hottest_key{};  // If it is not good, and one node is far busier than its group.
+  HottestKey hottest_key{};  // If it is not good.
   // By the period of a timer or a lifetime: the share of the requests that fail because of it.
   std::map<core::Duration, double> periodic_failures{};
   outcome::Outcome worst_job{};  // The stretch with a timer in which most requests have failed.

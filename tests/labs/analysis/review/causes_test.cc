@@ -113,6 +113,45 @@ TEST(NamedCause, IsOneHotShardAndNotItsGroup) {
                                    {{"load", "220/s"}, {"latency", "p99 < 60ms"}})));
 }
 
+TEST(NamedCause, IsAHotRowAndNotTheDiskOfItsCommits) {
+  const auto design = [](const std::string& key, const std::string& users) {
+    return small_design(users,
+                        api("on.buy = 'db.txn get " + key + " add " + key + " -1'") +
+                            "{ name = 'db', kind = 'database', count = 1, machine.sync = '5ms' }",
+                        {{"load", "60/s"}, {"latency", "p99 < 25 ms"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "the same key `stock` in each", design("stock", "")));
+  EXPECT_TRUE(ends_as(Status::missed, "the same key `stock:k0` in",
+                      design("stock:{key}", "keys = { count = 10, skew = 3 }")));
+}
+
+TEST(NamedCause, IsThePoolEvenIfEveryCallTimesOutInIt) {
+  const auto summary = [](const std::string& sync) {
+    return summary_of(quick_review(small_design(
+        "",
+        "{ name = 'api', kind = 'service', count = 1, on.save = 'db.put', settings = { workers = "
+        "200, to.db.max_sessions = 2 } }, { name = 'db', kind = 'raft', count = 3, machine.sync = "
+        "'" +
+            sync + "' }",
+        {{"load", "1,500/s"}})));
+  };
+  EXPECT_TRUE(program::has(summary("4ms"), "wait for a free session"));
+  EXPECT_FALSE(summary("900ms").contains("wait for a free session"));
+}
+
+TEST(NamedCause, GivesWorkersThatOnlyWaitNoMoreCores) {
+  const Report report = quick_review(
+      small_design("",
+                   "{ name = 'api', kind = 'service', count = 1, on.pay = 'work 1ms; bank.charge', "
+                   "settings = { workers = 10, hold_workers = true } }, " +
+                       service("bank", "settings.workers = 500, on.charge = 'wait 50ms'"),
+                   {{"load", "175/s"}, {"latency", "p99 < 90 ms"}}),
+      /*tries_fixes=*/true);
+  ASSERT_TRUE(report.verdicts.back().fix) << summary_of(report);
+  EXPECT_TRUE(report.verdicts.back().fix->is_enough) << summary_of(report);
+  EXPECT_LT(report.verdicts.back().fix->dollars, 1) << summary_of(report);
+}
+
 TEST(NamedCause, IsAHotKeyOnlyIfThatExplainsTheHotNode) {
   const auto design = [](const std::string& key, const std::string& users, Entries requirements) {
     return small_design(users,

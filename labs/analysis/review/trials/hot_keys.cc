@@ -1,0 +1,50 @@
+#include "labs/analysis/review/trials/hot_keys.h"
+
+#include <utility>
+
+#include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/wording.h"
+#include "labs/text/strings.h"
+
+namespace review {
+
+std::string describe_hot_row(const LoadResult& load, const world::Group& store,
+                             double hottest_share) {
+  world::System system = load.system;  // Whose users are started by a command.
+  for (world::Group& users : system.groups)
+    if (is_users(users) && load.outcome.requests_of(users.name) != nullptr)
+      change_settings(users, {{std::string(users.kind->descriptor.load.active), "true"}});
+  const auto hottest_key_of = [&](const DataUse& use) {
+    return strings::replace_all(use.key, "{key}", load.hottest_key.key);
+  };
+  const DataUses uses = trace_data(system, load.actions);
+  const DataUse* hottest = nullptr;
+  double most = 0.2;  // Of those that are under way at a time.
+  for (const DataUse& use : uses) {
+    const outcome::Connection* const calls =
+        load.outcome.find_connection(use.service->name, store.name);
+    if (use.store != system.find(store.name) || !use.writes() || !use.is_in_transaction() ||
+        mentions(hottest_key_of(use), "{") || calls == nullptr)
+      continue;
+    const double under_way = (mentions(use.key, "{") ? hottest_share : 1) * use.rate *
+                             calls->mean_answer_ms().value_or(1e9) / 1000;
+    if (under_way > std::exchange(most, std::max(most, under_way))) hottest = &use;
+  }
+  if (hottest == nullptr) return "";
+  return " Transactions queue for a row lock in " + wording::group(store.name) + ", since " +
+         wording::group(hottest->service->name) + " changes the same key " +
+         wording::group(hottest_key_of(*hottest)) + " in " +
+         (mentions(hottest->key, "{") ? wording::percent(hottest_share) : "each") +
+         " of them. Spread that over several keys.";
+}
+
+std::string describe_hot_key(const LoadResult& load) {
+  const auto& [key, share] = load.hottest_key;
+  const Busiest& busiest = load.busiest;
+  const auto nodes = static_cast<double>(load.system.find(busiest.group)->count);
+  if (2 * share * nodes * busiest.group_utilization < busiest.utilization) return "";
+  return " " + wording::percent(share) + " of the requests are for the key " + wording::group(key) +
+         ", and more nodes would not share those.";
+}
+
+}  // namespace review
