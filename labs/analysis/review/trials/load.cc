@@ -109,13 +109,19 @@ bool has_precise_tail(const LoadResult& load) {
          (memories > 500 && load.tail.relative_error < 0.045 && error_of_queue(load) < 0.07);
 }
 
-bool is_stable(const LoadResult& load, const Effort& effort) {
+// Of its rarest endpoint. A few slow requests more or fewer can move the percentile to another kind of request.
+bool has_few_samples(const LoadResult& load, const Design& design) {
+  return static_cast<double>(load.tail.samples) < requests_for(design, 15);
+}
+
+bool is_stable(const LoadResult& load, const Design& design, const Effort& effort) {
   using Direction = QueueTrend::Direction;
   if (!load.point.holds || !load.failures.is_certain) return false;
   // A queue that is sometimes twice as long would make requests fail.
   const bool is_near_deadline =
       effort.gives_verdict && 2 * load.tail.ms > core::to_ms(longest_deadline(load.system));
   if ((effort.shows_tail || is_near_deadline) && load.point.is_rough) return false;
+  if (effort.shows_tail && has_few_samples(load, design)) return false;
   // Failures come in bursts, so a few of them say little about their share.
   if (const outcome::Requests& worst = load.failures.requests;
       effort.gives_verdict && worst.failed < 100 && worst.failed_share() > kMaxFailedShare / 10)
@@ -424,11 +430,12 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
         (before ? fails_for_certain(*before) : now.busiest.utilization >= kSaturated))
       return now;
     const bool is_flawless = is_good(now.point, design) && now.outcome.all.failed == 0;
-    if (is_stable(now, effort) && (has_settled || is_flawless)) return now;
+    if (is_stable(now, design, effort) && (has_settled || is_flawless)) return now;
     if (!may_hold || !has_settled) steady.reset();
     else if (!steady) steady = start;
     if (steady && steady->at < start.at && now.point.is_rough)
-      if (LoadResult all = measure_since(experiment, design, *steady); is_stable(all, effort))
+      if (LoadResult all = measure_since(experiment, design, *steady);
+          is_stable(all, design, effort))
         return all;
     // A precise tail takes far more requests than anything else, and so does a queue that is still filling.
     const bool may_level_off =
@@ -538,7 +545,9 @@ std::vector<LoadPoint> measure_curve(Runner& runner, const Design& design,
     Experiment experiment(runner, design, rate);
     Effort effort = curve_effort(design);
     effort.shows_tail = true;
-    return measure_with_timers(experiment, design, effort).point;
+    LoadResult load = measure_with_timers(experiment, design, effort);
+    load.point.is_rough |= has_few_samples(load, design);
+    return load.point;
   });
 }
 

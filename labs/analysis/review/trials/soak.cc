@@ -472,6 +472,12 @@ LoadPoint soak_briefly(Runner& runner, const Design& design, LoadPoint point) {
     failed.rate = point.rate;  // Without rounding errors.
     return failed;
   }
+  // The long run knows better, unless the short one has met a slow timer.
+  if (const double rate = point.rate;
+      run.point.tail_ms > point.tail_ms || timers_of(system).empty()) {
+    point = run.point;
+    point.rate = rate;
+  }
   if (const Doubt storm = gap_in_stability(experiment, design, run, from_seconds(kWeek));
       !storm.empty()) {
     point.holds = false;

@@ -447,6 +447,17 @@ TEST(LoadTable, HasTheRightTailNearTheKnee) {
   }
 }
 
+// One save in sixty is slow, and a short run may well have fewer than one in a hundred.
+TEST(LoadTable, HasTheRightTailForAnEndpointWithFewRequests) {
+  const Design design = small_design("request = { view = 19, save = 1 }",
+                                     api("settings.workers = 100, on.view = 'work 100us', on.save "
+                                         "= 'wait 98.3%*50ms+1.7%*150ms'"),
+                                     {{"latency", "p99 < 1 s"}});
+  Runner runner{.go_on = [] { return true; }};
+  for (const LoadPoint& point : measure_curve(runner, design, {500, 600, 700, 800, 900, 1000}))
+    EXPECT_NEAR(point.tail_ms, 150, 15) << point.rate;
+}
+
 TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
   const Report report = quick_review(small_design(
       "request = { view = 99, pay = 1 }",
