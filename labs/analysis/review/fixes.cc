@@ -212,9 +212,9 @@ Fix review_fix(Examination& original, const Attempt& best, const std::vector<Top
   for (const Verdict& other : other_unmet(best)) {
     const std::string title = "\"" + other.title + "\"";
     if (std::ranges::count(kept, other.topic) == 0) {
-      fix.sentence += " " + title +
-                      (other.status == Status::missed ? " is then missed (" + other.figure + ")."
-                                                      : " is then not measured.");
+      fix.sentence +=
+          " " + title + " was not met before, and is then " +
+          (other.status == Status::missed ? "missed (" + other.figure + ")." : "not measured.");
       continue;
     }
     fix.effect += (std::exchange(fix.breaks_another, true) ? " and " : ", but misses ") + title;

@@ -92,7 +92,9 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
       load.occasion + ", p" + strings::format_general(100 * required.share, 3) +
       (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) + " is " +
       (load.point.is_rough && load.point.holds ? "roughly " : "") + figure +
-      (load.point.waits_grow ? " and rising." : ".");
+      (load.point.is_over_limit ? ", but that is above a rate limit."
+       : load.point.waits_grow  ? " and rising."
+                                : ".");
   if (tail_ms <= limit_ms && load.tail.is_certain && !load.point.waits_grow)
     return {.verdict = verdict_of(Status::met, figure, sentence + scope_of_latency(load, required),
                                   load.point.run)};

@@ -38,7 +38,7 @@ class JsonEncoder {
   Json encode(const review::LoadPoint& p) {
     return {{"rate", p.rate},
             {"served", p.served},
-            {"waits_grow", p.waits_grow},
+            {"waits_grow", p.waits_grow && !p.is_over_limit},
             {"median_ms", p.median_ms},
             {"tail_ms", p.tail_ms},
             {"holds", p.holds},

@@ -1,5 +1,6 @@
 #include "labs/output/review/tables.h"
 
+#include "labs/analysis/review/runs/periods.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/core/text.h"
@@ -124,6 +125,16 @@ std::string timed_requests(const review::Requirements& required) {
   return latency.of == Latency::Of::reads ? "the slowest reads" : "the slowest writes";
 }
 
+// It is not below the median, and users wait no longer than their deadline.
+std::string range_of_tail(const review::LoadPoint& point, const review::Design& design) {
+  double most = point.tail_ms * (1 + point.tail_error);
+  if (const double deadline = core::to_ms(review::longest_deadline(design.system));
+      deadline > point.tail_ms)
+    most = std::min(most, deadline);
+  return wording::milliseconds(std::max(point.median_ms, point.tail_ms / (1 + point.tail_error))) +
+         " to " + wording::milliseconds(most);
+}
+
 Table load_table(const Reviewed& reviewed) {
   Table table{"Load test, with the times of " + timed_requests(reviewed.design.requirements),
               {"load", "served", "median", tail_name(reviewed.design.requirements), "busiest", ""}};
@@ -140,12 +151,13 @@ Table load_table(const Reviewed& reviewed) {
       std::string bound;
       if (std::isfinite(ms) && !point.holds && !point.is_fragile) bound = "at least ";
       else if (std::isfinite(ms) && point.is_rough) bound = "roughly ";
-      return figure(is_unsettled ? "rising" : bound + wording::milliseconds(ms), point.run);
+      return figure(
+          is_unsettled && !point.is_over_limit ? "rising" : bound + wording::milliseconds(ms),
+          point.run);
     };
     Cell tail = latency(point.tail_ms);
     if (point.holds && point.is_rough && std::isfinite(point.tail_ms) && point.tail_error > 0.15)
-      tail.text = wording::milliseconds(point.tail_ms / (1 + point.tail_error)) + " to " +
-                  wording::milliseconds(point.tail_ms * (1 + point.tail_error));
+      tail.text = range_of_tail(point, reviewed.design);
     table.rows.push_back(
         {{wording::rate(point.rate)},
          figure(is_unsettled ? "not all" : wording::rate(point.served), point.load_run),

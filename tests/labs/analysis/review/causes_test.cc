@@ -486,6 +486,7 @@ TEST(LoadTable, TellsARateLimitFromAQueueThatGrows) {
   const reports::Row row =
       reports::detail_tables({.design = design, .report = quick_review(design)}).back().rows.at(0);
   EXPECT_EQ(row.back().text, "above a rate limit");
+  EXPECT_TRUE(row.at(2).text.starts_with("at least ")) << row.at(2).text;
 }
 
 TEST(LoadTable, SaysThatTheTimesOfARunThatFailsMayBeLonger) {
