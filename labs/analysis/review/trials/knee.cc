@@ -112,6 +112,20 @@ void find_knee(Runner& runner, const Design& design, LoadTest& test) {
   if (test.knee > 0)
     add_points(runner, design, {0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12,
                test.curve);
+  mark_lucky_points(design.requirements, test.curve);
+}
+
+void mark_lucky_points(const Requirements& required, std::vector<LoadPoint>& curve) {
+  for (LoadPoint& point : curve)
+    for (const LoadPoint& lighter : curve) {
+      if (!point.holds || point.rate == required.load || point.rate == required.peak ||
+          !lighter.holds || lighter.rate >= point.rate || lighter.busiest != point.busiest ||
+          lighter.utilization < 1.15 * point.utilization + 0.05)
+        continue;
+      point.is_rough = true;
+      point.tail_error =
+          std::max(point.tail_error, std::min(1.0, lighter.utilization / point.utilization - 1));
+    }
 }
 
 }  // namespace review

@@ -2,7 +2,8 @@
 #include <regex>
 
 #include "labs/analysis/review/diagnosis.h"
-#include "labs/analysis/review/trials/load.h"
+#include "labs/analysis/review/incidents/faults.h"
+#include "labs/analysis/review/trials/knee.h"
 #include "labs/output/review/tables.h"
 #include "tests/labs/analysis/review/designs.h"
 
@@ -456,6 +457,17 @@ TEST(LoadTable, HasTheRightTailForAnEndpointWithFewRequests) {
   Runner runner{.go_on = [] { return true; }};
   for (const LoadPoint& point : measure_curve(runner, design, {500, 600, 700, 800, 900, 1000}))
     EXPECT_NEAR(point.tail_ms, 150, 15) << point.rate;
+}
+
+TEST(LoadTable, MarksARunAsRoughThatIsLessBusyThanALighterOne) {
+  const auto point = [](double rate, double utilization) {
+    return LoadPoint{.rate = rate, .holds = true, .busiest = "db", .utilization = utilization};
+  };
+  std::vector curve{point(1000, 0.3), point(2300, 0.81), point(2600, 0.49), point(2700, 0.78)};
+  mark_lucky_points({}, curve);
+  EXPECT_EQ(std::ranges::count(curve, true, &LoadPoint::is_rough), 1);
+  EXPECT_TRUE(curve[2].is_rough);
+  EXPECT_GT(curve[2].tail_error, 0.5);
 }
 
 TEST(CostOfOutages, CountsARareEndpointAtItsRealRate) {
