@@ -160,6 +160,12 @@ const world::Group* holder_of_workers(const LoadResult& load) {
   if (load.busiest.resource != core::Resource::workers || rate == 0 || 2 * working >= workers ||
       hop.name == group.name)
     return nullptr;
+  // Calls that time out have no time in the mean. The few requests that get past them have none left either.
+  if (const outcome::Connection* const slowest = load.outcome.find_connection(group.name, hop.name))
+    for (const outcome::Connection& calls : load.outcome.connections)
+      if (calls.caller == group.name && calls.failed > 4 * slowest->calls &&
+          slowest->failed == slowest->calls)
+        return load.system.find(calls.callee);
   return &hop;
 }
 

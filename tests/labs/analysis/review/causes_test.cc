@@ -140,6 +140,20 @@ TEST(NamedCause, IsThePoolEvenIfEveryCallTimesOutInIt) {
   EXPECT_FALSE(summary("900ms").contains("wait for a free session"));
 }
 
+// The few requests that get the lock have no time left for the store.
+TEST(NamedCause, IsTheLockAndNotTheStoreBehindItIfNeitherAnswers) {
+  const Design design = small_design(
+      "",
+      api("settings.workers = 100, on.book = 'locks.acquire all; wait 10ms; db.put'") +
+          "{ name = 'locks', kind = 'coordination', count = 3 }, { name = 'db', kind = "
+          "'database' }",
+      {{"load", "45/s"}});
+  Runner runner{.go_on = [] { return true; }};
+  const Baseline baseline(runner, design, measure_required_load(runner, design, 45));
+  const std::string cause = diagnose_overload(try_spike(baseline).during).weakness.sentence;
+  EXPECT_TRUE(cause.contains("a lock at `locks`")) << cause;
+}
+
 TEST(NamedCause, GivesWorkersThatOnlyWaitNoMoreCores) {
   const Report report = quick_review(
       small_design("",
