@@ -516,7 +516,7 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   for (const DataUse& use : trace_data(design.system))
-    if (use.is_answer && use.store == nullptr && use.service->shard_size() > 1)
+    if (use.shapes_answer && use.store == nullptr && use.service->shard_size() > 1)
       doubts.push_back(
           {use.service->name,
            "each node of " + wording::group(use.service->name) + " answers from its own memory",

@@ -448,9 +448,9 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
   if (use.action.fallback)
     return spot_at(use, "makes up a value if " + store + " does not answer", "Remove its `or`.");
   // Each shard has its own failovers, and a search meets few of them.
-  if (required >= Consistency::linearizable && use.is_answer && use.store->kind->has_local_store &&
-      use.store->copies() > 1 && !guarantees(*use.store, core::Property::linearizable) &&
-      is_written(system, uses, *use.store))
+  if (required >= Consistency::linearizable && use.shapes_answer &&
+      use.store->kind->has_local_store && use.store->copies() > 1 &&
+      !guarantees(*use.store, core::Property::linearizable) && is_written(system, uses, *use.store))
     return spot_at(use, "reads from " + store + ", which does not promise to be linearizable",
                    "Use a store that does.");
   if (const world::Group* const job = unaudited_writer(system, uses, *use.store))

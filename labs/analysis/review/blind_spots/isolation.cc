@@ -129,7 +129,9 @@ std::optional<BlindSpot> visible_refusal(const world::System& system, Consistenc
   if (required < Consistency::linearizable) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& count : uses) {
-    const auto shows_it = [&](const DataUse& read) { return read.is_answer && read.meets(count); };
+    const auto shows_it = [&](const DataUse& read) {
+      return read.shapes_answer && read.meets(count);
+    };
     if (count.action.limit && std::ranges::any_of(uses, shows_it))
       return spot_at(count,
                      "also counts the requests that it refuses in " + wording::group(count.key) +

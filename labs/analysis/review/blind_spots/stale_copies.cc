@@ -257,7 +257,7 @@ bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& origi
 
 bool is_served_later(const DataUses& uses, const DataUse& copy) {
   return std::ranges::any_of(uses, [&](const DataUse& read) {
-    return read.is_answer && read.meets(copy) &&
+    return read.shapes_answer && read.meets(copy) &&
            (read.request != copy.request || &read < &copy || copy.is_conditional ||
             !renews(copy, copy));
   });
@@ -313,8 +313,10 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
         is_users(*cache) || !has_caches({.groups = {*cache}}))
       continue;
-    const auto bypasses_it = [&](const DataUse& write) {
-      return write.writes() && write.meets(read) && write.service != cache;
+    // The store has a write before the cache does, which a read that goes there can tell.
+    const auto bypasses_it = [&](const DataUse& use) {
+      return (use.writes() || (use.shapes_answer && required != Consistency::read_your_writes)) &&
+             use.meets(read) && use.service != cache;
     };
     // All writes pass this one node. It may still fill itself from a copy that lags, since it ends any session.
     if (is_cache(*cache) && cache == read.service && cache->count == 1 && read.store != nullptr &&
@@ -500,7 +502,7 @@ std::optional<BlindSpot> fallback_around_read(const world::System& system, Consi
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
     const auto hop = std::ranges::find(read.path, true, &Hop::has_fallback);
-    if (hop != read.path.end() && read.is_answer && !read.is_volatile() &&
+    if (hop != read.path.end() && read.shapes_answer && !read.is_volatile() &&
         reads_changing_key(uses, read))
       return BlindSpot{hop->caller->name,
                        wording::group(hop->caller->name) + " makes up an answer if " +
@@ -536,7 +538,7 @@ std::optional<BlindSpot> unchanging_keys(const world::System& system, Consistenc
   if (required == Consistency::eventual) return std::nullopt;
   const DataUses uses = trace_data(system);
   for (const DataUse& read : uses) {
-    if (!read.is_answer || read.store == nullptr || !read.store->kind->has_local_store ||
+    if (!read.shapes_answer || read.store == nullptr || !read.store->kind->has_local_store ||
         guarantees(*read.store, core::Property::linearizable))
       continue;
     std::set<std::string> values;

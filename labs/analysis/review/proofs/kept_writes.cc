@@ -223,7 +223,7 @@ std::optional<BlindSpot> visible_overwrite(const world::System& system, Consiste
     for (const DataUse* const step : lineage.all(is_lasting_effect)) {
       const auto is_shown = [&](const DataUse& write) {
         return write.writes() && std::ranges::any_of(lineage.uses(), [&](const DataUse& read) {
-                 return read.is_answer && read.meets(write);
+                 return read.shapes_answer && read.meets(write);
                });
       };
       // No user knows if work in the background is skipped, or if the flag that asks for it is cleared too soon.

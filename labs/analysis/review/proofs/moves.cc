@@ -83,7 +83,7 @@ Gap gap_in_answer(const Lineage& lineage, const DataUse& read, const DataUse& st
   const auto is_added = [&](const DataUse* write) {
     return write->request != step.request && (write->extends() || write->function == Function::add);
   };
-  if (!read.is_answer || read.expected || !clears(step) ||
+  if (!read.shapes_answer || read.expected || !clears(step) ||
       std::ranges::none_of(lineage.victims_of(step), is_added))
     return std::nullopt;
   return spot_at(step, describe_overwrite(step) + " before the user has got all that it holds",

@@ -139,6 +139,7 @@ class DataTracer {
         const Flow end = follow(visit, start);
         if (!visit.is_from_users || end.result != "{result}") continue;
         for (DataUse& read : uses_) read.is_answer |= read.is_returned_with(uses_[*end.source]);
+        trace_answer_from(end);
       }
     }
     for (DataUse& use : uses_)
@@ -204,6 +205,20 @@ class DataTracer {
       tests_fallback = may_have_fallback && (is_own || tested);
     }
   };
+
+  // Marks each read that the `{result}` of this use may come from, and then those that they depend on.
+  void trace_answer_from(const DataUse& use) {
+    for (const std::size_t source : use.other_sources) note_part_of_answer(source);
+    if (use.source) note_part_of_answer(*use.source);
+  }
+
+  void note_part_of_answer(std::size_t index) {
+    for (DataUse& read : uses_) {
+      if (!read.is_returned_with(uses_[index]) || std::exchange(read.shapes_answer, true)) continue;
+      if (read.tested) note_part_of_answer(*read.tested);
+      if (mentions(read.key, "{result}")) trace_answer_from(read);
+    }
+  }
 
   Flow first_flow(std::size_t request) const {
     const CallGraph::Visit& visit = graph_.visits[request];

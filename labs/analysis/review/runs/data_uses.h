@@ -72,6 +72,8 @@ struct DataUse {
   std::optional<std::size_t> extension{};
   bool is_rewritten = false;  // Another step can give its key another value, or delete it.
   bool is_answer = false;     // The user gets what it reads.
+  // Or may get that, if a later read is skipped. Or it chooses the key or the branch of such a read.
+  bool shapes_answer = false;
   // For a read in a transaction, which goes on only if it finds that value, or at least that number.
   std::optional<std::string> expected{}, required{};
 
