@@ -220,8 +220,10 @@ bool clears(const DataUse& use) {
 
 bool is_undo(const DataUse& use) { return std::ranges::any_of(use.path, &Hop::is_undo); }
 
+// A `limit` on a key of one request filters its duplicates. Any other lets a later attempt pass.
 bool is_check(const DataUse& use) {
   return use.function == Function::create || use.function == Function::cas || use.expected ||
+         (use.action.limit && use.has_private_key()) ||
          (use.reads() && use.has_statement(transactions::Op::require));
 }
 

@@ -109,6 +109,18 @@ Gap gap_in_own_work(const Lineage& lineage, const DataUse& read, const DataUse& 
       "Give each write a key of its own, or clear it in a transaction that expects that value.");
 }
 
+// Some step gets its value, or runs only if that row is there.
+bool has_work(const Lineage& lineage, const DataUse& read) {
+  const auto needs_row = [&](const DataUse& step) {
+    return step.tested && &lineage.uses()[*step.tested] == &read &&
+           (step.action.above || (!step.action.when.empty() && !step.action.when.ends_with('=')) ||
+            step.action.unless.ends_with('='));
+  };
+  return !lineage.work_on(read).empty() ||
+         (read.is_delivered() && (read.expected.value_or("") != "" || read.required ||
+                                  std::ranges::any_of(lineage.uses(), needs_row)));
+}
+
 // A message can wait for any time, and one timer knows nothing of another. But a user may take back what has not
 // been processed yet, and one who reads a shared key gets whatever is there.
 Gap gap_in_others_work(const Lineage& lineage, const DataUse& read, const DataUse& step) {
@@ -116,7 +128,7 @@ Gap gap_in_others_work(const Lineage& lineage, const DataUse& read, const DataUs
   const bool is_asked_for = step.timing != Timing::timer && !(is_own && lineage.is_private(step));
   if (!read.reads() || !read.meets(step) || !clears(step) || is_undo(step) || is_asked_for ||
       (read.timing == Timing::awaited && (is_own || !read.has_private_key())) ||
-      happens_before(read, step) || is_atomic_with(read, step) || lineage.work_on(read).empty() ||
+      happens_before(read, step) || is_atomic_with(read, step) || !has_work(lineage, read) ||
       lineage.victims_of(step).empty() || lineage.check_of(step) != nullptr ||
       (happens_before(step, read) && step.function == Function::put))
     return std::nullopt;

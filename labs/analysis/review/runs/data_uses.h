@@ -100,6 +100,8 @@ struct DataUse {
   bool is_volatile() const { return store == nullptr || store->contract.offer.is_side_cache; }
   // Also if a timer has sent that message.
   bool is_sent_as_message() const { return !std::ranges::all_of(path, &Hop::is_awaited); }
+  // Likewise, but not if it is the undo of a request that a user waits for.
+  bool is_delivered() const { return timing != Timing::awaited && is_sent_as_message(); }
   bool is_marked() const { return !mark.empty(); }
   bool is_guarded() const { return !guards.empty(); }
   bool is_key_guarded() const { return std::ranges::count(guards, key) > 0; }

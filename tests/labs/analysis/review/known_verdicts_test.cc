@@ -487,6 +487,8 @@ const KnownDesign kKnownDesigns[] = {
     {"pointer-has-a-fallback", "", "makes up an answer if `names` fails"},
     {"mailbox-before-a-banner", "", "before the user has got all that it holds"},
     {"editor-reads-past-the-cache", "", "`front` keeps an old"},
+    {"holds-are-swept", "", "can change `hold:{id}` before `w` has read it"},
+    {"counter-filters-duplicates", "", "writes `seen:{id}` before its work"},
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
