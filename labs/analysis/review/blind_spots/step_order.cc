@@ -48,7 +48,8 @@ std::optional<BlindSpot> possible_deadlock(const world::System& system) {
 }
 
 std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Duration patience) {
-  const DataUses uses = trace_data(system);
+  const Lineage lineage(system);  // In which a sweep hits only the keys of its scan.
+  const DataUses& uses = lineage.uses();
   for (const DataUse& claim : uses) {
     const auto depends_on_it = [&](const DataUse& use) {
       return use.action.is_conditional() && use.tested && uses[*use.tested].meets(claim);
@@ -56,7 +57,8 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
     const bool excludes_others =
         claim.function == Function::create ||
         (claim.writes() && (claim.is_key_guarded() || std::ranges::any_of(uses, depends_on_it)));
-    if (!excludes_others || claim.has_new_keys() || claim.store == nullptr) continue;
+    if (!excludes_others || is_undo(claim) || claim.has_new_keys() || claim.store == nullptr)
+      continue;
     const auto lasts_too_long = [&](const Period& ttl) {
       return ttl.group == claim.store->name && ttl.length > patience;
     };
@@ -64,7 +66,7 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
          is_swept =
              claim.is_volatile() && std::ranges::none_of(cache_lifetimes(system), lasts_too_long);
     for (const DataUse& use : uses) {
-      if (!use.writes() || use.step == claim.step || !use.meets(claim) ||
+      if (!use.writes() || is_undo(use) || use.step == claim.step || !use.meets(claim) ||
           (use.function != Function::del && claim.function == Function::create))
         continue;
       if (use.request == claim.request) is_given_back = true;

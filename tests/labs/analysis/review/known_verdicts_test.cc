@@ -489,6 +489,7 @@ const KnownDesign kKnownDesigns[] = {
     {"editor-reads-past-the-cache", "", "`front` keeps an old"},
     {"holds-are-swept", "", "can change `hold:{id}` before `w` has read it"},
     {"counter-filters-duplicates", "", "writes `seen:{id}` before its work"},
+    {"sweeper-of-other-keys", "", "leaves `cron-lock` behind"},
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
