@@ -268,7 +268,14 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
                !original.has_private_key();
       }))
     return spot("keeps its first value when its original changes", "Write it with `put`.");
-  if (write.timing != Timing::message) return std::nullopt;
+  const auto counts_twice = [&]() -> std::optional<BlindSpot> {
+    if (!write.is_delivered() || write.is_marked() ||
+        (write.function != Function::add && write.function != Function::append))
+      return std::nullopt;
+    return spot("counts twice if a message comes again",
+                "Note each message's `{id}` in the same transaction, and never delete that.");
+  };
+  if (write.timing != Timing::message) return counts_twice();
   if (must_be_fresh) return spot("a subscriber writes after the user's answer", kReadOriginal);
   if (write.function == Function::put && misses_deletes(uses, write))
     return spot("stays when its original is deleted",
@@ -284,9 +291,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       unsent.hazard = core::Weakness::dual_write;
     return unsent;
   }
-  if ((write.function == Function::add || write.function == Function::append) && !write.is_marked())
-    return spot("counts twice if a message comes again",
-                "Note each message's `{id}` in the same transaction, and never delete that.");
+  if (auto twice = counts_twice()) return twice;
   if (follows_an_update(uses, write) && is_untraceable(uses, write))
     return spot("ends up wrong if messages come out of order",
                 "To have this checked, pass the user's `{value}` on unchanged.");

@@ -18,9 +18,7 @@ namespace {
 // The writes that this one can undo if its message is late. Rows of one request meet only its own steps. A timer
 // that sweeps a set or resets a counter does not mind what comes just before it.
 Steps rivals_of_message(const DataUses& uses, const DataUse& write) {
-  if (write.timing == DataUse::Timing::awaited || !write.is_sent_as_message() ||
-      write.is_volatile())
-    return {};
+  if (!write.is_delivered() || write.is_volatile()) return {};
   Steps rivals;
   for (const DataUse& other : uses) {
     const bool is_own_step = other.step == write.step && other.key == write.key;
@@ -361,8 +359,8 @@ std::optional<BlindSpot> relaxed_read(const world::System& system, Consistency r
 std::optional<BlindSpot> copy_of_stale_read(const world::System& system, Consistency) {
   const DataUses uses = trace_data(system);
   for (const DataUse& copy : uses) {
-    if (copy.timing != DataUse::Timing::message || !copy.writes() || copy.is_volatile() ||
-        !copy.source || !mentions(copy.value, "{result}") || !is_served_later(uses, copy))
+    if (!copy.is_delivered() || !copy.writes() || copy.is_volatile() || !copy.source ||
+        !mentions(copy.value, "{result}") || !is_served_later(uses, copy))
       continue;
     const DataUse& read = uses[*copy.source];
     const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, read, copy); };

@@ -116,22 +116,58 @@ std::optional<BlindSpot> gap_in_polled_view(const Lineage& lineage, const DataUs
   return spot_at(view,
                  "may copy " + name_of_key(*original) +
                      " twice at a time, and then keeps the older value for good",
-                 "Give each key one flag, and let only single nodes copy it.");
+                 "Give each key one flag, and let only single nodes copy it, to a store that "
+                 "applies writes in order.");
+}
+
+// A timer that copies only the keys of some list must find each change there.
+std::optional<BlindSpot> gap_in_list(const Lineage& lineage, const DataUse& view) {
+  const DataUse *const original = lineage.source_of(view), *const list = lineage.scan_behind(view);
+  if (original == nullptr || list == nullptr || original->searches() || list->meets(*original) ||
+      list->meets(view))
+    return std::nullopt;
+  const bool is_drained = drained_scan(lineage.uses(), view) != nullptr;
+  for (const DataUse* const change : lineage.writes_to(*original)) {
+    const auto announces_it = [&](const DataUse* entry) {
+      return is_atomic_with(*entry, *change) || (!is_drained && entry->precedes(*change)) ||
+             (entry->request == change->request && entry->is_delivered());
+    };
+    if (change->timing == DataUse::Timing::awaited && !is_undo(*change) && !change->meets(view) &&
+        !list->meets(*change) && std::ranges::none_of(lineage.writes_to(*list), announces_it))
+      return spot_at(view,
+                     "may leave " + name_of_key(view) + " as it is after " +
+                         describe_action(change->step, change->action),
+                     "Add each such change to the timer's list in the same transaction.");
+  }
+  return std::nullopt;
+}
+
+// Those that users read, and that no timer writes anew.
+Steps views_in(const Lineage& lineage) {
+  const DataUses& uses = lineage.uses();
+  return lineage.all([&](const DataUse& view) {
+    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
+    return view.timing != DataUse::Timing::awaited && is_row(view) && is_served_later(uses, view) &&
+           std::ranges::none_of(uses, repairs);
+  });
 }
 
 }  // namespace
 
 std::optional<BlindSpot> diverging_view(const world::System& system, Consistency) {
   const Lineage lineage(system);
-  const DataUses& uses = lineage.uses();
-  for (const DataUse& view : uses) {
-    const auto repairs = [&](const DataUse& write) { return renews_all(uses, write, view, view); };
-    if (view.timing == DataUse::Timing::awaited || !is_row(view) || !is_served_later(uses, view) ||
-        std::ranges::any_of(uses, repairs))
-      continue;
-    if (auto gap = view.is_sent_as_message() ? gap_in_view(lineage, view)
-                                             : gap_in_polled_view(lineage, view))
-      return gap;
+  for (const DataUse* const view : views_in(lineage))
+    if (view->is_sent_as_message())
+      if (auto gap = gap_in_view(lineage, *view)) return gap;
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> diverging_polled_view(const world::System& system, Consistency) {
+  const Lineage lineage(system);
+  for (const DataUse* const view : views_in(lineage)) {
+    if (auto gap = gap_in_list(lineage, *view)) return gap;
+    if (!view->is_sent_as_message())
+      if (auto gap = gap_in_polled_view(lineage, *view)) return gap;
   }
   return std::nullopt;
 }

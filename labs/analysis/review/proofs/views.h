@@ -7,5 +7,7 @@
 namespace review {
 
 std::optional<BlindSpot> diverging_view(const world::System& system, Consistency required);
+// For a view that a timer writes, from a list of the keys that have changed.
+std::optional<BlindSpot> diverging_polled_view(const world::System& system, Consistency required);
 
 }  // namespace review

@@ -109,7 +109,12 @@ bool can_lose_mark(const DataUses& uses, const DataUse& marked) {
                      .service = marked.service,
                      .store = marked.store,
                      .key = marked.mark};
-  return mentions(mark.key, kIdOfChange) || std::ranges::any_of(uses, [&](const DataUse& use) {
+  // A poller that sends a row again does so in a later run, which has another `{id}`.
+  const bool is_of_one_run = marked.timing == DataUse::Timing::timer &&
+                             mentions(mark.key, "{id}") &&
+                             std::ranges::any_of(marked.path, &Hop::is_manifold);
+  return is_of_one_run || mentions(mark.key, kIdOfChange) ||
+         std::ranges::any_of(uses, [&](const DataUse& use) {
            return can_hit(uses, use, mark) &&
                   (use.function == Function::del ||
                    (use.function == Function::put && use.value.empty()));
