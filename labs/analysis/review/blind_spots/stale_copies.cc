@@ -438,12 +438,17 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
               (other.function != core::Function::add && !other.meets(write)));
     };
     if (std::ranges::none_of(uses, is_other_copy) || std::ranges::any_of(uses, repairs)) continue;
-    if (group_that_can_overtake(uses, write) != nullptr)
+    const world::Group* const late = group_that_can_overtake(uses, write);
+    if (late != nullptr && late != write.store)
       advice = "Let a timer write it again, or send it only through logs and single nodes.";
     if (advice.empty() && is_behind_fading_mark(uses, write))
       advice =
           "Keep its marks for good, or use none. Otherwise only the newer messages are turned "
           "away when they come again.";
+    if (advice.empty() && late != nullptr)
+      advice =
+          "Its store may commit an attempt after the next one. Note each message's `{id}` in the "
+          "same transaction, or let a timer write it again.";
     if (!advice.empty())
       return spot_at(write,
                      "overwrites a newer " + wording::group(write.key) +

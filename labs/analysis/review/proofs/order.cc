@@ -121,9 +121,13 @@ const world::Group* group_with_late_writes(const DataUse& write) {
       return hop.callee;
   }
   if (write.service->shard_size() > 1) return write.service;
-  // Without a leader, a node that wakes up takes an old attempt for the newest write.
-  return write.store->kind->has_local_store && !orders_writes_of_a_key(*write.store) ? write.store
-                                                                                     : nullptr;
+  // Without a leader, a node that wakes up takes an old attempt for the newest write. A database runs each
+  // attempt as a transaction, and one that has to start again may commit after its successors.
+  const world::Group& store = *write.store;
+  return (store.kind->has_local_store && !orders_writes_of_a_key(store)) ||
+                 store.kind->descriptor.operations.contains(Function::statements)
+             ? &store
+             : nullptr;
 }
 
 }  // namespace review
