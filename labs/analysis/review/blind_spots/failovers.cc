@@ -1,5 +1,6 @@
 #include "labs/analysis/review/blind_spots/failovers.h"
 
+#include "labs/analysis/review/proofs/order.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -141,6 +142,26 @@ std::optional<BlindSpot> loss_in_buffers(const DataUse& write) {
 std::optional<BlindSpot> loss_on_the_way(const world::System& system, const DataUse& use) {
   const std::optional<BlindSpot> loss = loss_in_brokers(system, use);
   return loss ? loss : loss_in_buffers(use);
+}
+
+std::optional<BlindSpot> message_of_discarded_write(const DataUses& uses, const DataUse& use) {
+  for (const DataUse* const row : outbox_rows_before(uses, use))
+    if (fails_over(row->store) &&
+        !row->store->kind->descriptor.properties.contains(core::Property::linearizable))
+      return BlindSpot{row->store->name,
+                       "the outbox of " + wording::group(row->store->name) +
+                           " may publish a write that a failover then throws away",
+                       "Use a store that agrees on each write before it applies it."};
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> copy_of_discarded_write(const world::System& system, Consistency) {
+  const DataUses uses = trace_data(system);
+  for (const DataUse& write : uses)
+    for (const DataUse& read : uses)
+      if (write.writes() && read.shapes_answer && read.meets(write))
+        if (auto spot = message_of_discarded_write(uses, write)) return spot;
+  return std::nullopt;
 }
 
 std::optional<BlindSpot> loss_before_read(const world::System& system, Consistency required) {

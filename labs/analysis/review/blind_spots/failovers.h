@@ -20,6 +20,12 @@ std::optional<BlindSpot> loss_in_buffers(const DataUse& write);
 std::optional<BlindSpot> loss_on_the_way(const world::System& system,
                                          const DataUse& use);  // In either.
 
+// The outbox of a primary may publish the message of a write that was never confirmed, and that a failover then
+// throws away. This is for a use that such a message leads to.
+std::optional<BlindSpot> message_of_discarded_write(const DataUses& uses, const DataUse& use);
+// Likewise, for any write that users read.
+std::optional<BlindSpot> copy_of_discarded_write(const world::System& system, Consistency required);
+
 // A session that has written or seen a value may not lose it. Copies that only have to converge may,
 // unless a message has taken that value elsewhere.
 std::optional<BlindSpot> loss_before_read(const world::System& system, Consistency required);

@@ -79,7 +79,8 @@ void add_steps(const world::System& system, AtomicSteps& steps) {
                        .request = first_request + use.request,
                        .checks = count_checks(use),
                        .repeats = repeats_of(system, use.path),
-                       .loss_on_the_way = loss_on_the_way(system, use)});
+                       .loss_on_the_way = loss_on_the_way(system, use),
+                       .lost_cause = message_of_discarded_write(lineage.uses(), use)});
     if (!keeps_values(use.store) || !(use.writes() || use.function == Function::get)) continue;
     add_statement(use, {use.store->name, use.key}, steps[index->second].changes);
   }

@@ -56,6 +56,8 @@ struct AtomicStep {
   std::vector<std::size_t> repeats{};
   // If a broker or a cache on its path may lose the message or the write that starts it.
   std::optional<BlindSpot> loss_on_the_way{};
+  // If it may happen although the write that has sent its message is thrown away.
+  std::optional<BlindSpot> lost_cause{};
 
   bool is_of_handler() const;
   // It is confirmed only once its store has it, and that store neither takes it back in a failover, nor

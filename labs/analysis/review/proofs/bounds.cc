@@ -143,7 +143,7 @@ class BoundProof {
           !next.is_awaited && next.step == payment.use.path.back().step + 1)
         return false;
     return (leads_there || payment.always_precedes(debtor)) &&
-           (payment.changes.empty() || payment.is_final());
+           (payment.changes.empty() || (payment.is_final() && !debtor.lost_cause));
   }
 
   // Those of the same request, up to the debt's own, that lie within its scope.

@@ -80,6 +80,13 @@ std::string advice_for_outbox(const DataUse* row, const DataUse* other, const Da
 
 }  // namespace
 
+Steps outbox_rows_before(const DataUses& uses, const DataUse& use) {
+  Steps rows;
+  for (const DataUse* const message : messages_to(uses, use))
+    if (const DataUse* const row = carrier_of(uses, *message)) rows.push_back(row);
+  return rows;
+}
+
 bool can_undo(const DataUse& late, const DataUse& other) {
   if (!late.writes() || !other.writes() || !late.meets(other)) return false;
   if (late.function == Function::create) return other.function == Function::del;

@@ -10,6 +10,9 @@ namespace review {
 // same step, of two requests.
 bool can_undo(const DataUse& late, const DataUse& other);
 
+// For each message of an outbox that leads to this use: the row that it was committed with.
+std::vector<const DataUse*> outbox_rows_before(const DataUses& uses, const DataUse& use);
+
 // What would make the messages for these two writes arrive in order. Empty if they do, unless a node pauses.
 std::string advice_for_order(const DataUses& uses, const DataUse& write, const DataUse& other);
 

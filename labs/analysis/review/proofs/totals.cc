@@ -229,6 +229,8 @@ std::optional<BlindSpot> gap_in_constant_sum(const AtomicSteps& steps, const wor
   // A transaction is lost as a whole. Of two steps, one can be lost alone.
   for (const Contribution& own : all)
     if (auto gap = find_loss_in_failover(steps, *own.step)) return gap;
+  for (const Contribution& own : all)
+    if (own.step->lost_cause) return own.step->lost_cause;
   return std::nullopt;
 }
 

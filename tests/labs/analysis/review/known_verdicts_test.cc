@@ -483,6 +483,8 @@ const KnownDesign kKnownDesigns[] = {
     {"old-marks-fade-first", "", "Keep its marks for good"},
     {"direct-write-passes-the-messages", "", "Send all its changes through one topic"},
     {"flags-of-one-key-race", "", "twice at a time"},
+    {"credit-of-a-discarded-debit", "", "a failover then throws away"},
+    {"view-of-a-discarded-write", "", "a failover then throws away"},
     {"attempt-commits-after-its-retry", "consistency", "view-1 paused"},
     {"view-before-a-read-on-a-miss", "", "Give its messages the key of that row"},
     {"pointer-has-a-fallback", "", "makes up an answer if `names` fails"},
