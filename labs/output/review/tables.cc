@@ -1,5 +1,7 @@
 #include "labs/output/review/tables.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
