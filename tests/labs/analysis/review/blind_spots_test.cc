@@ -98,9 +98,10 @@ TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
 }
 
 TEST(ReadModel, AMarkStopsAPeerButKeepsNoOrder) {
-  const auto is_sound = [](const std::string& broker, const std::string& steps) {
+  const auto is_sound = [](const std::string& broker, const std::string& steps,
+                           const std::string& users = "keys.count = 1") {
     const Design design = small_design(
-        "",
+        users,
         api("on.view = 'db.get view', on.edit = 'db.put row; q.publish m via outbox'") +
             "{ name = 'db', kind = 'database' }, { name = 'q', kind = '" + broker + "' }, " +
             "{ name = 'indexer', kind = 'service', count = 2, on.'q.m' = '" + steps + "' }",
@@ -110,6 +111,8 @@ TEST(ReadModel, AMarkStopsAPeerButKeepsNoOrder) {
   const std::string marked = "db.txn expect done:{id} \"\" put done:{id} 1 put view {value}";
   EXPECT_TRUE(is_sound("broker", marked));
   EXPECT_FALSE(is_sound("queue", marked));
+  // The messages for that one view are then in several partitions.
+  EXPECT_FALSE(is_sound("broker", marked, "keys.count = 100"));
   EXPECT_FALSE(is_sound("broker", "db.add quota limit 1000000; db.put view {value}"));
 }
 
