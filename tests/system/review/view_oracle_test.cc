@@ -107,8 +107,8 @@ class ViewGenerator {
 
   std::string stores() {
     const std::vector<std::string> kinds{
-        "kind = 'database', count = 1", "kind = 'database', count = 3",
-        "kind = 'raft', count = 3",     "kind = 'ranges', count = 3, settings.ranges = 6",
+        "kind = 'raft', count = 3",     "kind = 'database', count = 1",
+        "kind = 'database', count = 3", "kind = 'ranges', count = 3, settings.ranges = 6",
         "kind = 'dynamo', count = 3",   "kind = 'multi-leader', count = 3",
         "kind = 'replica', count = 3"};
     return "{ name = 'db', " + any(kinds) + " },\n{ name = 'view', " + pick(kinds) + " },\n";
@@ -223,7 +223,7 @@ class ViewOracle : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(ViewOracle, FindsNoWrongViewInADesignThatPassesTheProofs) {
   int passed = 0;
-  for (std::uint64_t seed = GetParam(); seed < trials(30, 1000); seed += 2) {
+  for (std::uint64_t seed = GetParam(); seed < trials(60, 1000); seed += 2) {
     const std::string text = ViewGenerator(seed).design();
     const std::optional<review::Design> design = read_generated(text);
     if (!design || !review::doubts_about_consistency(*design).empty()) continue;
