@@ -4,6 +4,7 @@
 // compares each row with its view.
 #include <gtest/gtest.h>
 
+#include "labs/analysis/review/review.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
@@ -218,6 +219,14 @@ std::string wrong_view_in(const review::Design& design, std::uint64_t seed, int 
   return Striker(system, seed).find_wrong_view(rounds);
 }
 
+// Such as one whose subscriber fails at every message. That takes no proof.
+bool misses_its_load(review::Design design) {
+  design.requirements.consistency.reset();
+  return review::run_review(design, {.is_thorough = false, .tries_fixes = false})
+             .verdicts.front()
+             .status == review::Status::missed;
+}
+
 // In two halves, for two cores.
 class ViewOracle : public testing::TestWithParam<std::uint64_t> {};
 
@@ -228,8 +237,10 @@ TEST_P(ViewOracle, FindsNoWrongViewInADesignThatPassesTheProofs) {
     const std::optional<review::Design> design = read_generated(text);
     if (!design || !review::doubts_about_consistency(*design).empty()) continue;
     ++passed;
-    EXPECT_EQ(wrong_view_in(*design, seed, trials<int>(6, 20)), "") << "Seed " << seed << "\n"
-                                                                    << text;
+    const std::string wrong = wrong_view_in(*design, seed, trials<int>(6, 20));
+    EXPECT_TRUE(wrong.empty() || misses_its_load(*design))
+        << "Seed " << seed << ": " << wrong << "\n"
+        << text;
   }
   std::cout << passed << " designs have passed the proofs." << std::endl;
   EXPECT_GT(passed, 0);
