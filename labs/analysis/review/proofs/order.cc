@@ -5,15 +5,12 @@
 
 #include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/runs/inflows.h"
-#include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
 namespace {
 
 using core::Function;
-
-constexpr char kNoDeadline[] = "pass_deadline=false";  // Of every connection.
 
 // Those that lead to this write, from the first.
 Steps messages_to(const DataUses& uses, const DataUse& write) {
@@ -123,8 +120,10 @@ const world::Group* group_with_late_writes(const DataUse& write) {
     if (hop.caller->shard_size() > 1 && !hop.caller->contract.offer.is_topic() &&
         (hop.is_of_handler || !hop.caller->kind->has_local_store))
       return hop.caller;
-    // One of its workers may go on with a call that has timed out, while another has the next.
-    if (&hop != &write.path.back() && has_any_setting(*hop.caller, *hop.callee, kNoDeadline))
+    // One of its workers may go on with a call that has timed out, while another has the next. A deadline
+    // is no help, since a node that has paused counts it from when it wakes.
+    if (&hop != &write.path.back() && hop.is_of_handler && hop.is_awaited &&
+        std::next(&hop)->is_of_handler)
       return hop.callee;
   }
   if (write.service->shard_size() > 1) return write.service;
