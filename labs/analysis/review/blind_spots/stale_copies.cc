@@ -47,6 +47,22 @@ std::string advice_against_rivals(const DataUses& uses, const DataUse& write, co
   return "";
 }
 
+// The `{id}` of a change is new each time that the feed sends it, and so it is no use as a mark.
+std::string advice_against_late_writes(const DataUse& write, const world::Group& late) {
+  if (&late != write.store)
+    return late.shard_size() > 1
+               ? "Let a timer write it again, or send it only through logs and single nodes."
+               : "Let a timer write it again, or let the subscriber write it without calling " +
+                     wording::group(late.name) + ".";
+  const bool is_of_feed = std::ranges::any_of(write.path, [](const Hop& hop) {
+    return hop.caller->kind->has_local_store && !hop.is_awaited;
+  });
+  return std::string("Its store may commit an attempt after the next one. ") +
+         (is_of_feed ? "Keep it in a store that applies writes in order"
+                     : "Note each message's `{id}` in the same transaction") +
+         ", or let a timer write it again.";
+}
+
 // A sweep or a cache forgets the oldest marks first.
 bool is_behind_fading_mark(const DataUses& uses, const DataUse& write) {
   return std::ranges::any_of(uses, [&](const DataUse& mark) {
@@ -439,16 +455,12 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
     };
     if (std::ranges::none_of(uses, is_other_copy) || std::ranges::any_of(uses, repairs)) continue;
     const world::Group* const late = group_that_can_overtake(uses, write);
-    if (late != nullptr && late != write.store)
-      advice = "Let a timer write it again, or send it only through logs and single nodes.";
+    if (late != nullptr && late != write.store) advice = advice_against_late_writes(write, *late);
     if (advice.empty() && is_behind_fading_mark(uses, write))
       advice =
           "Keep its marks for good, or use none. Otherwise only the newer messages are turned "
           "away when they come again.";
-    if (advice.empty() && late != nullptr)
-      advice =
-          "Its store may commit an attempt after the next one. Note each message's `{id}` in the "
-          "same transaction, or let a timer write it again.";
+    if (advice.empty() && late != nullptr) advice = advice_against_late_writes(write, *late);
     if (!advice.empty())
       return spot_at(write,
                      "overwrites a newer " + wording::group(write.key) +

@@ -116,6 +116,24 @@ TEST(ReadModel, AMarkStopsAPeerButKeepsNoOrder) {
   EXPECT_FALSE(is_sound("broker", "db.add quota limit 1000000; db.put view {value}"));
 }
 
+TEST(ReadModel, GetsOnlyAdviceThatCanHelp) {
+  const auto advice = [](const std::string& subscribers, const std::string& view) {
+    const Design design =
+        small_design("",
+                     api("on.view = 'view.get', on.edit = 'db.put'") + subscribers +
+                         "{ name = 'db', kind = 'raft' }, { name = 'view', kind = '" + view + "' }",
+                     {});
+    return late_overwrite(design.system, Consistency::eventual).value_or(BlindSpot{}).advice;
+  };
+  const std::string reader = "{ name = 'w', kind = 'service', count = 1, on.'db.changes' = ";
+  EXPECT_EQ(advice(reader + "'view.put' }, ", "raft"), "");
+  EXPECT_TRUE(advice(reader + "'view.put' }, ", "database").contains("applies writes in order"));
+  EXPECT_TRUE(advice(reader + "'indexer.index' }, { name = 'indexer', kind = 'service', count = 1, "
+                              "on.index = 'view.put' }, ",
+                     "raft")
+                  .contains("without calling `indexer`"));
+}
+
 TEST(ReadModel, MustNotCopyAnOldValue) {
   const auto is_sound = [](const std::string& store, const std::string& read) {
     const Design design =
