@@ -76,12 +76,15 @@ bool Database::lock(TransactionId id, Branch& branch, const Access& access) {
                             settings_.write_conflicts == WriteConflictCheck::at_write;
   const bool locks_reads = settings_.isolation >= Isolation::snapshot &&
                            settings_.control == ConcurrencyControl::locking;
-  if (!locks_reads && !(only_writers && access.writes())) return true;
+  // Nothing else would keep a condition true until the commit, so it locks its row as an UPDATE does.
+  const bool is_exclusive =
+      access.writes() || (access.does == Op::expect && settings_.isolation < Isolation::snapshot);
+  if (!locks_reads && !(only_writers && is_exclusive)) return true;
   // Keys that do not exist yet cannot be locked, so a scan locks the whole table.
   const bool whole = branch.keys_locked >= settings_.escalate_after || access.scans();
-  const LockMode mode = access.writes() ? LockMode::write : LockMode::read;
+  const LockMode mode = is_exclusive ? LockMode::write : LockMode::read;
   if (whole) return locks_.lock(id, kWhole, mode);
-  if (!locks_.lock(id, kWhole, access.writes() ? LockMode::intend_write : LockMode::intend_read))
+  if (!locks_.lock(id, kWhole, is_exclusive ? LockMode::intend_write : LockMode::intend_read))
     return false;
   return locks_.lock(id, access.key, mode);
 }
