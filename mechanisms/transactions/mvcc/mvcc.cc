@@ -17,7 +17,8 @@ std::optional<std::string> apply_changes(std::optional<std::string> value,
         value = value && !value->empty() ? *value + " " + change.value : change.value;
         break;
       case Change::Op::add:
-        value = clients::add_counters(value.value_or("0"), change.value);
+        // A deleted row is an empty one.
+        value = clients::add_counters(value && !value->empty() ? *value : "0", change.value);
         if (!value) return std::nullopt;
         break;
     }
