@@ -196,11 +196,12 @@ void HandlerRun::end_step() {
   for (Task& task : tasks_) {
     const PlannedAction& action = *task.action;
     Reply& reply = *task.reply;
+    const bool has_fallen_back = !is_answered(reply.status) && action.source.fallback;
     if (is_over_limit(action.source, reply)) {
       reply =
           make_reply(Status::limited, "the limit of " + std::to_string(*action.source.limit) +
                                           " that `" + action.source.group + "` counts is reached");
-    } else if (!is_answered(reply.status) && action.source.fallback) {
+    } else if (has_fallen_back) {
       reply = {};
       reply.value = handlers::substitute(*action.source.fallback, bindings_);
     }
@@ -209,6 +210,7 @@ void HandlerRun::end_step() {
     if (action.call.forwards) forwarded_ = last_forward.emplace(reply);
     else if (reply.status == Status::mismatch) unmet = reply;
     if (action.source.is_work()) continue;
+    if (action.is_blind && !has_fallen_back) reply.value.clear();
     if (!reply.siblings.empty()) reply.value = action.merge.apply(reply.value, reply.siblings);
     if (action.call.function == Function::scan)
       for (const auto& [key, value] : reply.items)

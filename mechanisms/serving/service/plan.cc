@@ -75,6 +75,7 @@ class Planner {
     action.is_query =
         (action.call.function == Function::txn || action.call.function == Function::statements) &&
         !is_update(action);
+    action.is_blind = only_writes(action.call);
     if (action.call.connection) note_hazards(action);
     plan_.steps.back().push_back(std::move(action));
     return "";
@@ -319,6 +320,15 @@ class Planner {
     if (call.function == Function::statements)
       return std::ranges::any_of(example_statements(call), &transactions::Access::writes);
     return core::is_store_function(call.function) && is_write(call.function);
+  }
+
+  static bool only_writes(const PlannedCall& call) {
+    if (call.function == Function::txn)
+      return std::ranges::all_of(clients::parse_accesses(call.value), &clients::Access::writes);
+    return call.function == Function::statements &&
+           std::ranges::none_of(example_statements(call), [](const transactions::Access& access) {
+             return access.reads() || access.scans();
+           });
   }
 
   static std::vector<transactions::Access> example_statements(const PlannedCall& call) {

@@ -36,6 +36,7 @@ struct PlannedAction {
       merge{};  // For a get. Unless the handler says, it follows from how the result is used.
   std::uint32_t number = 0;  // Among the actions of its handler.
   bool is_query = false;     // A transaction that writes nothing.
+  bool is_blind = false;     // A transaction that reads nothing. Like a put, it has no result.
   bool accumulates = false;  // Doing it twice counts twice.
   // A write that depends on an earlier read of its key, and that read.
   bool rewrites = false, is_basis = false;

@@ -47,6 +47,46 @@ on.read = "db.get sold")") +
   EXPECT_EQ(result_of(run, "get k1"), "1");
 }
 
+TEST(Handlers, ATransactionThatOnlyWritesLeavesTheResultAsAPutDoes) {
+  for (const std::string writes : {"put state 1 put dirty 1", "put state 1 add count 1"}) {
+    SystemRun run(users_of("api", "active = false") +
+                  service_with("api", "on.write = 'db.put; db.get; db.txn " + writes +
+                                          "; db.put copy {result}'\non.read = 'db.get copy'") +
+                  group("db", "database", 1));
+    run.run_for(2s);
+    result_of(run, "put k1 a");
+    EXPECT_EQ(result_of(run, "get k1"), "a") << writes;
+  }
+}
+
+TEST(Handlers, ATransactionCountsFromZeroInARowThatWasDeleted) {
+  SystemRun run(
+      users_of("api", "active = false") +
+      service_with("api", R"(on.write = "db.add n 5; db.delete n; db.txn add n 1 put other 1"
+on.read = "db.get n")") +
+      group("db", "database", 1));
+  run.run_for(2s);
+  result_of(run, "put k1 a");
+  EXPECT_EQ(result_of(run, "get k1"), "1");
+}
+
+// In PostgreSQL, each of these is one statement.
+TEST(Handlers, AnOperationOfADatabaseIsAtomicAtEveryIsolationLevel) {
+  for (const std::string level : {"read-uncommitted", "read-committed", "snapshot"}) {
+    SystemRun run(
+        users_of("api", "active = false") +
+        service_with("api", R"(on.write = "db.append list x; db.create prize 1; db.append list !"
+on.read = "db.get list")") +
+        group("db", "database", 1, "settings.isolation = '" + level + "'"));
+    run.run_for(2s);
+    for (int request = 0; request < 3; ++request) run.apply("send users put k1 a");
+    run.run_for(2s);
+    const std::string list = result_of(run, "get k1");
+    EXPECT_EQ(std::ranges::count(list, 'x'), 3) << level << ": " << list;
+    EXPECT_EQ(std::ranges::count(list, '!'), 1) << level << ": " << list;
+  }
+}
+
 TEST(Handlers, EveryConnectionOfAServiceWithoutHandlersMatters) {
   for (const char* broken : {"inventory", "payment", "db"}) {
     SystemRun run(

@@ -331,6 +331,9 @@ class DataTracer {
     before.note_test(action);
     const Function received = flow.function == Function::send ? Function::put : flow.function;
     const std::vector<KeyOperation> operations = operations_of(action, callee, received);
+    const bool is_blind_transaction =
+        action.operation == name_of(Function::txn) &&
+        std::ranges::none_of(operations, core::is_lookup, &KeyOperation::function);
     for (const KeyOperation& operation : operations) {
       Flow own = before;
       own.mark = before.resolve(mark_key(operations, operation));
@@ -356,12 +359,12 @@ class DataTracer {
         std::tie(own.source, own.other_sources) =
             std::tie(before.value_source, before.other_value_sources);
       prefer_own_value(own);
-      if (own.reads() || own.function == Function::add)
+      const bool returns_count = own.function == Function::add && !is_blind_transaction;
+      if (own.reads() || returns_count)
         flow.note_new_result(!action.is_conditional() && !own.is_in_transaction() &&
                              own.function != Function::find);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
-      if (own.function == Function::add)
-        std::tie(flow.result, flow.counter) = std::pair(kNewNumber, uses_.size());
+      if (returns_count) std::tie(flow.result, flow.counter) = std::pair(kNewNumber, uses_.size());
       if (action.limit) own.guards.push_back(own.key);
       if ((action.limit || own.function == Function::create) && !own.has_new_keys())
         flow.guards.push_back(own.key);
@@ -373,8 +376,7 @@ class DataTracer {
       else uses_.push_back(own);
       for (const CallGraph::Call& call : visit.calls)
         if (call.step == step && call.action == action) make_call(call, own, flow);
-      if (action.fallback ||
-          ((own.reads() || own.function == Function::add) && !action.is_conditional()))
+      if (action.fallback || ((own.reads() || returns_count) && !action.is_conditional()))
         flow.may_have_fallback = action.fallback.has_value();
     }
   }
