@@ -83,10 +83,12 @@ void add_relay(System& system, const Group& store, std::vector<std::string> brok
     if (is_relay_of(group, store))
       for (const std::string& served : group.to) std::erase(brokers, served);
   if (brokers.empty()) return;
-  // One that is given without lines only chooses its size and its settings.
+  // One that is given without a broker only chooses its size and its settings. A file leaves out the line to
+  // a broker that comes along.
   const auto given = std::ranges::find(system.groups, store.name + "-relay", &Group::name);
   Group* const relay =
-      given != system.groups.end() && given->kind->name == kRelayKind && given->to.empty()
+      given != system.groups.end() && given->kind->name == kRelayKind &&
+              (given->to.empty() || given->to == std::vector{store.name})
           ? &*given
           : add_group_beside(system, store, store.name + "-relay", find_kind(kRelayKind));
   if (relay == nullptr) return;
