@@ -32,6 +32,7 @@ struct Metric {
     failed_call,
     retry,
     call_time,      // Of one answered call, in ms.
+    failure_time,   // Until one call has failed, in ms.
     pool_wait,      // In ms, of a call that has had to wait for its turn, up to this step.
     breaker_state,  // 0 closed, 1 half open, 2 open.
   };

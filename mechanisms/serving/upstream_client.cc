@@ -482,6 +482,7 @@ void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId
     sample(step, metrics_->latency, core::to_ms(step.now - call.began), call.last_target);
   } else {
     sample(step, metrics_->failed, 1, call.last_target);
+    sample(step, metrics_->failure_time, core::to_ms(step.now - call.began), call.last_target);
     reply.reason = reason_for(reply);
     // A store that was built anew counts its versions from the start, so nothing that it says seems newer.
     if (reply.status == Status::moved && call.gathering == 0) table_.shards.clear();

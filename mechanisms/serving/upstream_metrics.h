@@ -13,13 +13,14 @@ inline constexpr std::string_view kBreakerIsOpen = "is not called: its circuit b
 // A node with two upstreams reports each under its own metric names.
 struct UpstreamMetrics {
   core::Metric calls, answered, failed, retries, timeouts, kept_back, hedges, breaker, healthy,
-      latency;
+      latency, failure_time;
 };
 constexpr UpstreamMetrics with_meanings(UpstreamMetrics metrics) {
   metrics.answered.meaning = core::Metric::Meaning::answered_call;
   metrics.failed.meaning = core::Metric::Meaning::failed_call;
   metrics.retries.meaning = core::Metric::Meaning::retry;
   metrics.latency.meaning = core::Metric::Meaning::call_time;
+  metrics.failure_time.meaning = core::Metric::Meaning::failure_time;
   metrics.breaker.meaning = core::Metric::Meaning::breaker_state;
   return metrics;
 }
@@ -49,7 +50,10 @@ inline constexpr UpstreamMetrics kUpstream = with_meanings(
      core::as_detection({"upstream_healthy", core::Metric::Kind::gauge, "nodes", "Healthy targets.",
                          core::BetterDirection::higher}),
      {"upstream_latency_ms", core::Metric::Kind::timing, "ms",
-      "Call latency, including retries and backoff.", core::BetterDirection::lower}});
+      "Call latency, including retries and backoff.", core::BetterDirection::lower},
+     {"upstream_failure_ms", core::Metric::Kind::timing, "ms",
+      "How long a failed call took, including retries and backoff.",
+      core::BetterDirection::lower}});
 inline constexpr UpstreamMetrics kCacheUpstream = with_meanings(
     {{"cache_calls_total", core::Metric::Kind::counter, "calls",
       "Cache calls, not counting retries."},
@@ -75,11 +79,13 @@ inline constexpr UpstreamMetrics kCacheUpstream = with_meanings(
      core::as_detection({"cache_healthy", core::Metric::Kind::gauge, "nodes", "Healthy caches.",
                          core::BetterDirection::higher}),
      {"cache_latency_ms", core::Metric::Kind::timing, "ms", "Cache call latency.",
+      core::BetterDirection::lower},
+     {"cache_failure_ms", core::Metric::Kind::timing, "ms", "How long a failed cache call took.",
       core::BetterDirection::lower}});
 
-constexpr std::array<const core::Metric*, 10> metrics_of(const UpstreamMetrics& m) {
-  return {&m.calls,     &m.answered, &m.failed,  &m.retries, &m.timeouts,
-          &m.kept_back, &m.hedges,   &m.breaker, &m.healthy, &m.latency};
+constexpr std::array<const core::Metric*, 11> metrics_of(const UpstreamMetrics& m) {
+  return {&m.calls,  &m.answered, &m.failed,  &m.retries, &m.timeouts,    &m.kept_back,
+          &m.hedges, &m.breaker,  &m.healthy, &m.latency, &m.failure_time};
 }
 
 inline constexpr core::Metric kBulkheadWait = core::wait_for(

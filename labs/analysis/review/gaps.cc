@@ -93,7 +93,7 @@ std::string gap_in_sessions(const Design& design, const LoadResult& load) {
     for (const core::SettingInfo& setting : callee->kind->library->settings) {
       const std::string name = world::connection_prefix(callee->name) + setting.name;
       const double open =
-          calls.answer_ms / core::to_ms(load.outcome.until - load.outcome.from) /
+          calls.waited_ms() / core::to_ms(load.outcome.until - load.outcome.from) /
           static_cast<double>(load.system.find(users->name)->count * callee->cluster_count());
       const auto is_own = [&](const auto& entry) { return entry.first == name; };
       if (double limit = 0; lifted.starts_with(setting.name + "=") &&

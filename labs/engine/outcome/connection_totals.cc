@@ -24,6 +24,8 @@ void ConnectionTotals::on_sample(const record::Event& event, const core::Metric&
   if (meaning == Meaning::retry) count_call(event, kRetried, samples, first, totals);
   if (meaning == Meaning::call_time && std::isfinite(event.value))
     totals[first + kAnswerMs] += samples * event.value;
+  if (meaning == Meaning::failure_time && std::isfinite(event.value))
+    totals[first + kFailureMs] += samples * event.value;
   if (meaning == Meaning::pool_wait && std::isfinite(event.value)) {
     totals[first + kHeldBack] += samples;
     totals[first + kHeldMs] += samples * event.value;
@@ -103,6 +105,7 @@ std::vector<Connection> ConnectionTotals::between(const Totals::Reading& before,
                           .retries = after.count_since(before, first + kRetried),
                           .is_breaker_open = after.count(first + kOpenBreakers) > 0,
                           .answer_ms = after[first + kAnswerMs] - before[first + kAnswerMs],
+                          .failure_ms = after[first + kFailureMs] - before[first + kFailureMs],
                           .held_back = after.count_since(before, first + kHeldBack),
                           .held_ms = after[first + kHeldMs] - before[first + kHeldMs]};
     if (connection.held_back > 0) connection.awaited = awaited_.at(first);

@@ -37,6 +37,7 @@ class ConnectionTotals {
     kRetried,
     kOpenBreakers,
     kAnswerMs,
+    kFailureMs,
     kHeldBack,
     kHeldMs,
     kColumns

@@ -40,6 +40,10 @@ std::optional<double> Connection::mean_answer_ms() const {
   return answer_ms / static_cast<double>(calls - failed);
 }
 
+double Connection::mean_wait_ms() const {
+  return calls == 0 ? 0 : waited_ms() / static_cast<double>(calls);
+}
+
 bool NodeLoad::is_machine_full() const {
   return utilization >= 0.95 && fullest != core::Resource::workers &&
          fullest != core::Resource::inbox;

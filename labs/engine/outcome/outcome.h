@@ -93,6 +93,7 @@ struct Connection {
   std::uint64_t retries = 0;
   bool is_breaker_open = false;  // At any caller, at the end of the stretch.
   double answer_ms = 0;          // Of all answered calls together.
+  double failure_ms = 0;         // Of all failed calls together.
   // The calls that have had to wait for their turn at the caller, for how long in all, and for what.
   std::uint64_t held_back = 0;
   double held_ms = 0;
@@ -102,6 +103,9 @@ struct Connection {
 
   double failed_share() const;
   std::optional<double> mean_answer_ms() const;  // Nullopt if no call was answered.
+  // How long the callers have waited in all, and for one call, whether it was answered or not.
+  double waited_ms() const { return answer_ms + failure_ms; }
+  double mean_wait_ms() const;
 };
 
 // A subscriber whose oldest message has waited this long is behind.

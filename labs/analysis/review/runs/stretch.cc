@@ -411,7 +411,7 @@ Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcom
     if (!system.find(calls.callee)->contract.offer.is_lock() ||
         std::ranges::none_of(trace_locks(system), is_shared))
       continue;
-    const double waiting = calls.answer_ms / core::to_ms(outcome.until - outcome.from),
+    const double waiting = calls.waited_ms() / core::to_ms(outcome.until - outcome.from),
                  utilization = std::sqrt(waiting * waiting + 2 * waiting) - waiting;
     if (utilization > busiest.utilization)
       busiest = {.group = calls.callee, .utilization = utilization};

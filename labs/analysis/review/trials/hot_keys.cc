@@ -26,8 +26,8 @@ std::string describe_hot_row(const LoadResult& load, const world::Group& store,
     if (use.store != system.find(store.name) || !use.writes() || !use.is_in_transaction() ||
         mentions(hottest_key_of(use), "{") || calls == nullptr)
       continue;
-    const double under_way = (mentions(use.key, "{") ? hottest_share : 1) * use.rate *
-                             calls->mean_answer_ms().value_or(1e9) / 1000;
+    const double under_way =
+        (mentions(use.key, "{") ? hottest_share : 1) * use.rate * calls->mean_wait_ms() / 1000;
     if (under_way > std::exchange(most, std::max(most, under_way))) hottest = &use;
   }
   if (hottest == nullptr) return "";
