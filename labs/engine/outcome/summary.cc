@@ -37,7 +37,9 @@ class Narrator {
       : account_(account),
         all_(account.between(from, until)),
         end_(std::max(from, std::min(until, account.now()))),
-        outages_(outages_of(all_, end_)) {}
+        outages_(outages_of(all_, end_)) {
+    for (Outage& outage : outages_) end_with_last_request(outage);
+  }
 
   Summary tell() {
     constexpr std::size_t kMostOutages = 4, kFewOverdue = 10;
@@ -80,6 +82,19 @@ class Narrator {
     return std::max(Health::degraded, health_of(requests_in(outage).failed_share()));
   }
 
+  // Once the users have stopped, nothing shows whether it goes on.
+  void end_with_last_request(Outage& outage) const {
+    const std::optional<core::Time> last = requests_in(outage).last_failure;
+    if (!outage.is_over && last && end_ - *last > 2s &&
+        account_.requests(*last + core::Duration(1), end_).offered() == 0)
+      outage.until = *last;
+  }
+
+  std::string end_of(const Outage& outage) const {
+    if (outage.is_over) return time_text(outage.until);
+    return outage.until < end_ ? "the last request at " + time_text(outage.until) : "the end";
+  }
+
   std::string outage_sentence(const Outage& outage) const {
     std::string sentence;
     bool is_handful = false;
@@ -100,8 +115,7 @@ class Narrator {
       sentence += " at " + time_text(outage.from);
     else
       sentence += (is_handful ? "" : " for " + seconds_text(outage.until - outage.from) + ",") +
-                  " from " + time_text(outage.from) + " to " +
-                  (outage.is_over ? time_text(outage.until) : "the end");
+                  " from " + time_text(outage.from) + " to " + end_of(outage);
     return sentence + (outage.command.empty() ? ", with no fault injected."
                                               : ", after `" + outage.command + "`.");
   }
@@ -208,7 +222,7 @@ class Narrator {
   const Account& account_;
   const Outcome all_;
   const core::Time end_;
-  const std::vector<Outage> outages_;
+  std::vector<Outage> outages_;
   Summary summary_;
 };
 

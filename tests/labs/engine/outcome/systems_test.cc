@@ -56,6 +56,31 @@ TEST(Outcome, BlamesACrashForTheSlowRequestsThatItHasCutOff) {
   EXPECT_TRUE(verdict.ends_with("after `crash api`.")) << verdict;
 }
 
+TEST(Outcome, DoesNotSayThatAnOutageLastsOnceTheUsersHaveStopped) {
+  SystemRun run(users_of_api("rate = 100") + kPlainApi);
+  run.run_for(3s);
+  run.apply("crash api");
+  run.run_for(4s);
+  EXPECT_TRUE(summarize(run.stats.account()).verdict.contains(" to the end"));
+  run.apply("load off");
+  run.run_for(10s);
+  run.apply("restart api");
+  const std::string verdict = summarize(run.stats.account()).verdict;
+  EXPECT_TRUE(verdict.contains("for 4.0 s, from 3.0 s to the last request at 7.0 s")) << verdict;
+}
+
+TEST(Outcome, KnowsHowLongFailedCallsHaveTaken) {
+  SystemRun run(users_of_api("rate = 100") + kPlainApi);
+  run.apply("set users to.api.timeout=300ms");
+  run.apply("set users to.api.retry.attempts=1");
+  run.apply("pause api");
+  run.run_for(1s);
+  const Outcome outage = run.measure(2s);
+  const Connection& calls = *outage.find_connection("users", "api");
+  EXPECT_EQ(calls.answer_ms, 0);
+  EXPECT_NEAR(calls.mean_wait_ms(), 300, 5);
+}
+
 TEST(Outcome, DoesNotBlameTheRepairOfABriefFault) {
   SystemRun run(users_of_api("rate = 100") + kPlainApi);
   run.run_for(5s);
