@@ -196,6 +196,7 @@ void UpstreamClient::begin(Step& step, Call&& call) {
       it->second.inside = true;
       return start_attempt(step, it);
     case resilience::Bulkhead::Admission::rejected:
+      sample(step, kBulkheadWait, 0);  // It has found the bulkhead full too.
       sample(step, metrics_->kept_back);
       return end(step, it, failure(Status::unavailable, kBulkheadFull), core::kNobody);
     case resilience::Bulkhead::Admission::waits: {

@@ -144,7 +144,8 @@ Table load_table(const Reviewed& reviewed) {
     const std::string busiest =
         point.queue.empty()
             ? "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0)
-            : point.queue + ", about " + strings::format_percent(point.queue_utilization, 0);
+            : point.queue + ", about " + strings::format_percent(point.queue_utilization, 0) +
+                  " in use";
     const bool is_unsettled = !point.unsettled().empty();
     std::string problem = is_unsettled ? point.unsettled() : "does not hold";
     if (point.is_fragile) problem = "a burst brings it down";

@@ -256,6 +256,19 @@ std::vector<Failures> failures_by_class(const outcome::Outcome& outcome) {
   return classes;
 }
 
+// The number of slots at which Erlang's C formula comes nearest to that share of calls that must wait.
+double size_of_pool(double in_flight, double held_share) {
+  double blocked = 1, last_share = 1;  // The first is Erlang's B.
+  for (double slots = 1;; ++slots) {
+    blocked = in_flight * blocked / (slots + in_flight * blocked);
+    const double share =
+        slots <= in_flight ? 1 : slots * blocked / (slots - in_flight * (1 - blocked));
+    if (share < held_share)
+      return slots > 1 && last_share - held_share < held_share - share ? slots - 1 : slots;
+    last_share = share;
+  }
+}
+
 }  // namespace
 
 std::string class_name(const std::string& endpoint) {
@@ -431,11 +444,11 @@ FullestPool fullest_pool(const world::System& system, const outcome::Outcome& ou
   std::set<core::NodeId> callers;
   for (const outcome::Leg& leg : fullest.calls.legs) callers.insert(leg.caller);
   if (fullest.held_share < 0.1 || callers.empty()) return fullest;
-  // In M/M/c, u / (1 - u) calls arrive during the mean wait of those that wait.
-  const double arrivals = outcome.per_second(fullest.calls.calls) /
-                          static_cast<double>(callers.size()) * fullest.calls.held_ms / 1000 /
-                          static_cast<double>(fullest.calls.held_back);
-  fullest.utilization = std::max(fullest.held_share, arrivals / (1 + arrivals));
+  const double in_flight = std::max(0.0, fullest.calls.waited_ms() - fullest.calls.held_ms) /
+                           core::to_ms(outcome.until - outcome.from) /
+                           static_cast<double>(callers.size());
+  fullest.utilization =
+      std::clamp(in_flight / size_of_pool(in_flight, fullest.held_share), fullest.held_share, 1.0);
   return fullest;
 }
 

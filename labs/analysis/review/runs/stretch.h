@@ -91,7 +91,7 @@ Busiest busiest_while_failing(const Experiment& experiment, const outcome::Outco
 struct FullestPool {
   outcome::Connection calls{};
   double held_share = 0;
-  double utilization = 0;          // An estimate, from their waits. 0 if few wait.
+  double utilization = 0;          // The share of its slots in use, as an estimate. 0 if few wait.
   bool has_been_answered = false;  // At any time of the run. In a long queue, all calls time out.
 
   std::string clause() const;  // "69 % of the calls from `api` to `db` wait for a free session"
