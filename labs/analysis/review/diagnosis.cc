@@ -3,6 +3,7 @@
 #include <cmath>
 #include <utility>
 
+#include "labs/analysis/review/causes/waits.h"
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/incidents/storms.h"
 #include "labs/analysis/review/runs/call_graph.h"
@@ -18,32 +19,6 @@ namespace {
 using Type = Weakness::Type;
 
 constexpr double kFullDisk = 0.995;
-
-// Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
-// But once one call has taken much of a request's time, the next may fail only because none is left.
-const world::Group& slowest_hop(const LoadResult& load, const world::Group& start,
-                                bool counts_failures = true) {
-  const double long_ms = core::to_ms(longest_deadline(load.system)) / 4;
-  const auto badness = [&](const outcome::Connection& calls) {
-    const std::uint64_t failed =
-        counts_failures && calls.failed_share() >= kMaxFailedShare ? calls.failed : 0;
-    return std::pair(long_ms > 0 && calls.mean_answer_ms() > long_ms ? calls.calls : failed,
-                     calls.mean_answer_ms().value_or(1e9));
-  };
-  std::set<std::string> visited{start.name};
-  const world::Group* hop = &start;
-  for (std::pair<std::uint64_t, double> least;;) {
-    const outcome::Connection* worst = nullptr;
-    for (const outcome::Connection& calls : load.outcome.connections)
-      if (calls.caller == hop->name && calls.calls > 0 && !visited.contains(calls.callee) &&
-          badness(calls) > (worst != nullptr ? badness(*worst) : least))
-        worst = &calls;
-    if (worst == nullptr) return *hop;
-    least = {0, badness(*worst).second / 2};
-    visited.insert(worst->callee);
-    hop = load.system.find(worst->callee);
-  }
-}
 
 // Of the users who send that class of requests, those who fail most often, or else the slowest.
 const world::Group& users_of(const LoadResult& load, const std::string& endpoint,
@@ -126,12 +101,11 @@ std::string full_resource(const Busiest& busiest, const std::string& where) {
 }
 
 // Why a callee can be slow although it is not busy: it is a lock, or it is in another region.
-std::string describe_wait(const world::System& system, const world::Group& caller,
+std::string describe_wait(const LoadResult& load, const world::Group& caller,
                           const world::Group& callee) {
-  if (callee.contract.offer.is_lock())
-    return " Hold that lock for fewer steps, or take one lock for each key.";
-  const std::vector<core::Location> from = places_of(system, caller),
-                                    to = places_of(system, callee);
+  if (callee.contract.offer.is_lock()) return describe_hot_lock(load, callee);
+  const std::vector<core::Location> from = places_of(load.system, caller),
+                                    to = places_of(load.system, callee);
   if (from.empty() || to.empty() ||
       std::ranges::find_first_of(from, to, {}, &core::Location::region, &core::Location::region) !=
           from.end())
@@ -156,17 +130,9 @@ const world::Group* holder_of_workers(const LoadResult& load) {
   const double working = rate * seconds(longest + service_time(group));
   const double workers =
       static_cast<double>(group.count) * number_of(group, group.kind->descriptor.workers.count);
-  const world::Group& hop = slowest_hop(load, group, /*counts_failures=*/false);
-  if (load.busiest.resource != core::Resource::workers || rate == 0 || 2 * working >= workers ||
-      hop.name == group.name)
+  if (load.busiest.resource != core::Resource::workers || rate == 0 || 2 * working >= workers)
     return nullptr;
-  // Calls that time out have no time in the mean. The few requests that get past them have none left either.
-  if (const outcome::Connection* const slowest = load.outcome.find_connection(group.name, hop.name))
-    for (const outcome::Connection& calls : load.outcome.connections)
-      if (calls.caller == group.name && calls.failed > 4 * slowest->calls &&
-          slowest->failed == slowest->calls)
-        return load.system.find(calls.callee);
-  return &hop;
+  return most_awaited_by(load, group.name);
 }
 
 // More workers only wait with the others if what they wait for is busy itself.
@@ -175,12 +141,11 @@ Cause with_held_workers(Cause cause, const LoadResult& load) {
   if (hop == nullptr) return cause;
   const Busiest callee = busiest_in(load.outcome, hop->name);
   const bool is_busy = callee.utilization > kQueuesUp;
-  cause.weakness.sentence +=
-      " Most of those workers wait for " + awaited(*hop) +
-      (is_busy ? ", which keeps its " + core::text(callee.resource) + " " +
-                     wording::percent(callee.utilization) + " busy."
-               : ".") +
-      describe_wait(load.system, *load.system.find(load.busiest.group), *hop);
+  cause.weakness.sentence += " Most of those workers wait for " + awaited(*hop) +
+                             (is_busy ? ", which keeps its " + core::text(callee.resource) + " " +
+                                            wording::percent(callee.utilization) + " busy."
+                                      : ".") +
+                             describe_wait(load, *load.system.find(load.busiest.group), *hop);
   if (is_busy) cause.suspects.push_back(hop->name);
   else cause.needs_workers = cause.has_enough_cores = !hop->contract.offer.is_lock();
   return cause;
@@ -272,8 +237,8 @@ bool is_queue_decisive(const SlowRequests& slow, const LoadResult& load, const D
     if (part.group == load.busiest.group && part.activity.cause != requests::Cause::lock &&
         (part.activity.is_contended || part.activity.cause == requests::Cause::disk))
       queued += part.share;
-  return queued > 0.1 &&
-         (slow.slowest_group() == load.busiest.group || is_met_without(queued, slow, design));
+  return (queued > 0.3 && slow.slowest_group() == load.busiest.group) ||
+         (queued > 0.1 && is_met_without(queued, slow, design));
 }
 
 // Null unless calls wait for their turn for so long that the tail would be short enough without any queue.
@@ -320,8 +285,10 @@ Cause diagnose_backlog(const LoadResult& load) {
   } else if (&hop != &subscriber && (own.utilization < 0.05 || is_held_up)) {
     sentence += " Each waits for " + awaited(hop) + ".";
   } else {
-    sentence += " No node is saturated, so look for a hot key or too few partitions.";
+    sentence += " Its nodes have room, so look for a hot key or too few partitions.";
   }
+  if (const Busiest& other = load.busiest; other.utilization >= kSaturated && other.group != group)
+    sentence += " Also, " + full_resource(other, wording::group(other.group)) + ".";
   return {.weakness = {Type::backlog, group, sentence, load.point.load_run},
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
 }
@@ -350,9 +317,7 @@ Cause diagnose_errors(const LoadResult& load) {
   const world::Group& hop = load.lock.utilization >= kNearlyFull
                                 ? *load.system.find(load.lock.group)
                                 : slowest_hop(load, failing_users(load));
-  // More time is no cure for a queue that is often long.
-  const bool queues = load.busiest.utilization > kQueuesUp && hop.name == load.busiest.group &&
-                      load.busiest_in_outage.utilization >= kNearlyFull;
+  const bool queues = has_long_queues(load, hop);
   const std::string timeout = queues ? "" : describe_short_timeout(load);
   const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
   Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
@@ -369,9 +334,9 @@ Cause diagnose_errors(const LoadResult& load) {
                 ". Look for a key that they all change.";
   } else if (!fails || hop.contract.offer.is_lock()) {
     sentence += " They wait for " + awaited(hop) + "." +
-                (hop.contract.offer.is_lock() ? describe_wait(load.system, hop, hop) : "");
-  } else if (const Busiest& full = load.busiest_in_outage;
-             timeout.empty() && full.utilization >= kNearlyFull) {
+                (hop.contract.offer.is_lock() ? describe_wait(load, hop, hop) : "");
+  } else if (const Busiest& full = queues ? load.busiest : load.busiest_in_outage;
+             queues || (timeout.empty() && full.utilization >= kNearlyFull)) {
     sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";
     cause.weakness.type = Type::bottleneck;
     cause.weakness.group = full.group;
@@ -492,7 +457,8 @@ Cause diagnose_overload(const LoadResult& load) {
                        wording::because(fails && !is_awaited ? load.failures.requests.reason : ""),
                    run}};
   cause = with_held_workers(cause, load);
-  if (fails && load.point.waits_grow) cause.weakness.sentence += " Its queue is still growing.";
+  if (fails && load.point.waits_grow && load.failures.requests.failed_share() < kSaturated)
+    cause.weakness.sentence += " Its queue is still growing, so that share will rise.";
   for (const std::string& other : other_saturated_groups(load)) {
     cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
     cause.suspects.push_back(other);
@@ -538,15 +504,15 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
   std::string where = "The slowest requests wait for " + awaited(hop) + ".", reason;
   if (slow && traced == nullptr && !slow->callee.group.empty()) {
     where = describe_distance(*slow);
-  } else if (const world::Group& lock = slowest_hop(load, hop);
-             slow && slow->share_of(requests::Cause::lock) > 0.5 && lock.contract.offer.is_lock()) {
-    where = "The slowest requests wait for " + awaited(lock) + ".";
-    reason = describe_wait(load.system, hop, lock);
+  } else if (const world::Group* const lock = slowest_lock(load, hop);
+             lock != nullptr && slow && slow->share_of(requests::Cause::lock) > 0.5) {
+    where = "The slowest requests wait for " + awaited(*lock) + ".";
+    reason = describe_hot_lock(load, *lock);
   } else if (is_users(hop)) {
     where = "The slowest requests spend their time between the users and the servers.";
   } else if (const world::Group& users = slow_users(load);
              std::ranges::count(users.to, hop.name) > 0) {
-    reason = describe_wait(load.system, users, hop);
+    reason = describe_wait(load, users, hop);
   }
   return {.weakness = {Type::slow_path, hop.name, where + example + reason, point.run},
           .suspects = {stores.begin(), stores.end()}};

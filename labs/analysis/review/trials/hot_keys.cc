@@ -38,6 +38,19 @@ std::string describe_hot_row(const LoadResult& load, const world::Group& store,
          " of them. Spread that over several keys.";
 }
 
+std::string describe_hot_lock(const LoadResult& load, const world::Group& locks) {
+  const auto is_shared = [&](const DataUse& lock) {
+    return lock.store->name == locks.name && !mentions(lock.key, "{key}");
+  };
+  if (std::ranges::any_of(trace_locks(load.system), is_shared))
+    return " Hold that lock for fewer steps, or take one lock for each key.";
+  const auto& [key, share] = load.hottest_key;
+  return (key.empty() ? ""
+                      : " " + wording::percent(share) + " of the requests are for the key " +
+                            wording::group(key) + ", and take turns at its lock.") +
+         " Hold that lock for fewer steps.";
+}
+
 std::string describe_hot_key(const LoadResult& load) {
   const auto& [key, share] = load.hottest_key;
   const Busiest& busiest = load.busiest;

@@ -13,4 +13,7 @@ std::string describe_hot_row(const LoadResult& load, const world::Group& store,
 // If one key explains at least half of what the busiest node has to do.
 std::string describe_hot_key(const LoadResult& load);
 
+// What to do about the waits for a lock of that group.
+std::string describe_hot_lock(const LoadResult& load, const world::Group& locks);
+
 }  // namespace review

@@ -140,6 +140,75 @@ TEST(NamedCause, IsThePoolEvenIfEveryCallTimesOutInIt) {
   EXPECT_FALSE(summary("900ms").contains("wait for a free session"));
 }
 
+// The third party times out too, but only because the wait for the lock has left it no time.
+TEST(NamedCause, IsTheLockOfAHotKeyAndNotTheCallThatItDelays) {
+  const auto design = [](const Entries& requirements) {
+    return small_design("keys = { count = 1000, skew = 0, hot = 'k1', hot_share = 0.3 }",
+                        api("settings.workers = 100, on.pay = 'locks.acquire {key}; bank.charge'") +
+                            service("bank", "settings.workers = 200, on.charge = 'wait 100ms'") +
+                            "{ name = 'locks', kind = 'coordination', count = 3 }",
+                        requirements);
+  };
+  for (const Entries& requirements :
+       {Entries{{"load", "40/s"}}, Entries{{"load", "20/s"}, {"latency", "p99 < 300ms"}}}) {
+    const std::string summary = summary_of(quick_review(design(requirements)));
+    EXPECT_TRUE(program::has(summary, "wait for a lock at `locks`"));
+    EXPECT_TRUE(program::has(summary, "for the key `k001`"));
+  }
+}
+
+TEST(NamedCause, IsTheWorkersIfQuickRequestsWaitBehindSlowOnes) {
+  const std::string groups =
+      "{ name = 'api', kind = 'service', count = 1, settings.workers = 4, on.view = 'work 2ms', "
+      "on.report = 'wait 500ms' }";
+  EXPECT_TRUE(
+      ends_as(Status::missed, "all workers of `api` are busy",
+              small_design("request = { view = 19, report = 1 }", groups, {{"load", "110/s"}})));
+}
+
+TEST(NamedCause, OfABacklogDoesNotHideASaturatedGroup) {
+  LoadResult load;
+  load.system = small_design("",
+                             api("on.order = 'log.publish placed'") +
+                                 service("mail", "on.'log.placed' = 'work 1ms'") +
+                                 "{ name = 'log', kind = 'broker' }",
+                             {})
+                    .system;
+  load.outcome.until = core::kStart + std::chrono::seconds(1);
+  load.queue = {.direction = QueueTrend::Direction::growing,
+                .subscription = outcome::Subscription{.broker = "log",
+                                                      .topic = "placed",
+                                                      .subscriber = "mail",
+                                                      .published = 9,
+                                                      .processed = 5}};
+  load.busiest = {.group = "api", .resource = core::Resource::cpu, .utilization = 1};
+  EXPECT_TRUE(program::has(diagnose_overload(load).weakness.sentence, "CPU of `api` is saturated"));
+}
+
+TEST(NamedCause, IsNoQueueIfTheWorkItselfIsTooSlow) {
+  const std::string groups =
+      api("on.pay = 'bank.charge'") +
+      service("bank", "settings.workers = 9, on.charge = 'wait exponential(180ms)'");
+  EXPECT_TRUE(ends_as(Status::missed, "The slowest requests wait for `bank`",
+                      small_design("", groups, {{"load", "40/s"}, {"latency", "p99 < 500ms"}})));
+}
+
+TEST(LoadTable, GivesTheShareOfAPoolThatIsInUse) {
+  const auto pool_at = [](double rate) {
+    const Design design = small_design(
+        "",
+        "{ name = 'api', kind = 'service', count = 1, on.view = 'rates.quote', settings.to.rates = "
+        "{ use_bulkhead = true, bulkhead = { by = 'pool', workers = 4, queue = 20 } } }, " +
+            service("rates", "settings.workers = 200, on.quote = 'wait 80ms'"),
+        {});
+    Runner runner{.go_on = [] { return true; }};
+    return measure_briefly(runner, design, rate).pool;
+  };
+  EXPECT_NEAR(pool_at(40).utilization, 40 * 0.081 / 4, 0.04);
+  // Most of these calls are turned away at once.
+  EXPECT_GT(pool_at(400).held_share, 0.95);
+}
+
 // The few requests that get the lock have no time left for the store.
 TEST(NamedCause, IsTheLockAndNotTheStoreBehindItIfNeitherAnswers) {
   const Design design = small_design(

@@ -1,0 +1,82 @@
+#include "labs/analysis/review/causes/waits.h"
+
+namespace review {
+namespace {
+
+double mean_failure_ms(const outcome::Connection& calls) {
+  return calls.failed > 0 ? calls.failure_ms / static_cast<double>(calls.failed) : 0;
+}
+
+}  // namespace
+
+const world::Group& slowest_hop(const LoadResult& load, const world::Group& start,
+                                bool counts_failures) {
+  const double long_ms = core::to_ms(longest_deadline(load.system)) / 4;
+  const outcome::Connection* timeouts = nullptr;  // Those to the current hop, if they fail slowly.
+  const auto badness = [&](const outcome::Connection& calls) {
+    const bool is_too_quick =
+        timeouts != nullptr && mean_failure_ms(calls) < mean_failure_ms(*timeouts) / 4;
+    const bool is_slow_lock = timeouts != nullptr &&
+                              load.system.find(calls.callee)->contract.offer.is_lock() &&
+                              calls.waited_ms() > timeouts->failure_ms / 2;
+    std::uint64_t failed = 0;
+    if (counts_failures)
+      failed =
+          calls.failed_share() >= kMaxFailedShare && !is_too_quick ? calls.failed : is_slow_lock;
+    return std::pair(long_ms > 0 && calls.mean_wait_ms() > long_ms ? calls.calls : failed,
+                     calls.mean_wait_ms());
+  };
+  std::set<std::string> visited{start.name};
+  const world::Group* hop = &start;
+  for (std::pair<std::uint64_t, double> least;;) {
+    const outcome::Connection* worst = nullptr;
+    for (const outcome::Connection& calls : load.outcome.connections)
+      if (calls.caller == hop->name && calls.calls > 0 && !visited.contains(calls.callee) &&
+          badness(calls) > (worst != nullptr ? badness(*worst) : least))
+        worst = &calls;
+    if (worst == nullptr) return *hop;
+    least = {0, badness(*worst).second / 2};
+    timeouts = long_ms > 0 && mean_failure_ms(*worst) > 2 * long_ms ? worst : nullptr;
+    visited.insert(worst->callee);
+    hop = load.system.find(worst->callee);
+  }
+}
+
+const world::Group* slowest_lock(const LoadResult& load, const world::Group& group) {
+  const outcome::Connection* slowest = nullptr;
+  for (const outcome::Connection& calls : load.outcome.connections)
+    if (calls.caller == group.name && load.system.find(calls.callee)->contract.offer.is_lock() &&
+        (slowest == nullptr || calls.waited_ms() > slowest->waited_ms()))
+      slowest = &calls;
+  return slowest != nullptr ? load.system.find(slowest->callee) : nullptr;
+}
+
+const world::Group* most_awaited_by(const LoadResult& load, std::string group) {
+  std::set<std::string> visited{group};
+  for (double least_ms = 0;;) {
+    const outcome::Connection* longest = nullptr;
+    for (const outcome::Connection& calls : load.outcome.connections)
+      if (calls.caller == group && !visited.contains(calls.callee) &&
+          calls.waited_ms() > (longest != nullptr ? longest->waited_ms() : least_ms))
+        longest = &calls;
+    if (longest == nullptr) return visited.size() > 1 ? load.system.find(group) : nullptr;
+    least_ms = longest->waited_ms() / 2;
+    group = longest->callee;
+    visited.insert(group);
+  }
+}
+
+bool has_long_queues(const LoadResult& load, const world::Group& group) {
+  if (group.name != load.busiest.group) return false;
+  if (load.busiest.utilization > kQueuesUp)
+    return load.busiest_in_outage.utilization >= kNearlyFull;
+  const auto is_held_up = [&](const outcome::Endpoint& endpoint) {
+    const double slow_ms = endpoint.requests.percentile_ms(0.99).value_or(0);
+    return slow_ms > core::to_ms(longest_deadline(load.system)) / 4 &&
+           slow_ms > 50 * endpoint.requests.percentile_ms(0.5).value_or(0);
+  };
+  return load.busiest.resource == core::Resource::workers && load.busiest.utilization > 0.5 &&
+         std::ranges::any_of(load.outcome.endpoints, is_held_up);
+}
+
+}  // namespace review

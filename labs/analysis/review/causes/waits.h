@@ -1,0 +1,24 @@
+// Where the requests of a load test have spent their time, by the totals of the connections between groups.
+#pragma once
+#include "labs/analysis/review/trials/load.h"
+
+namespace review {
+
+// Follows the calls that fail most, or else the slowest, as long as they account for most of the time.
+// But once one call has taken much of a request's time, the next may fail only because none is left. Such
+// failures are quick. A lock may have taken that time, even if its many short waits hide the long ones.
+const world::Group& slowest_hop(const LoadResult& load, const world::Group& start,
+                                bool counts_failures = true);
+
+// Of those that the group takes. Null if it takes none.
+const world::Group* slowest_lock(const LoadResult& load, const world::Group& group);
+
+// The callee that this group waits for longest in all, or the one that most of that time goes to in turn. Null if
+// it makes no calls.
+const world::Group* most_awaited_by(const LoadResult& load, std::string group);
+
+// Whether requests that are usually quick sometimes wait long for a worker of that group. More time is no cure
+// for that.
+bool has_long_queues(const LoadResult& load, const world::Group& group);
+
+}  // namespace review
