@@ -112,15 +112,6 @@ std::string premise_of_scans(const world::System& system) {
   return "";
 }
 
-std::string premise_of_relays(const world::System& system) {
-  for (const world::Group& group : system.groups)
-    if (const core::Descriptor& kind = group.kind->descriptor;
-        kind.reads_change_feed && !kind.archives_store && group.shard_size() > 1)
-      return " A key may keep an old value if a node of " + wording::group(group.name) +
-             " wakes from a long pause, and dies before it has caught up.";
-  return "";
-}
-
 std::string premises_of_load(Examination& examination) {
   const Design& design = examination.design();
   return premise_of_locks(examination.peak()) + premise_of_answers(examination.peak().outcome) +

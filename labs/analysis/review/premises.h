@@ -5,8 +5,6 @@
 namespace review {
 
 // What a verdict takes for granted, as sentences that each begin with a space.
-// Nothing fences a relay that another has replaced.
-std::string premise_of_relays(const world::System& system);
 std::string premises_of_load(Examination& examination);
 // If too many requests fail only in the stretch with a timer.
 std::string premise_of_job(const LoadResult& load);

@@ -301,9 +301,6 @@ std::string scope_of_consistency(const Design& design, std::size_t runs) {
       design.requirements.consistency == Consistency::eventual && !ttls.empty())
     scope += " A value in " + wording::group(ttls.back().group) + " may be stale for " +
              wording::time(ttls.back().length) + ".";
-  const DataUses uses = trace_data(design.system);
-  if (std::ranges::any_of(uses, std::bind_front(overwrites_from_message, std::cref(uses))))
-    scope += premise_of_relays(design.system);
   return scope + premise_of_scans(design.system);
 }
 

@@ -13,7 +13,7 @@ inline constexpr core::Descriptor kChangeRelay{
     .purpose = core::NodeCategory::messaging,
     .nodes = 2,
     .guarantees = {"Every change is published at least once",
-                   "A key's last message has its latest value"},
+                   "With a single node, a key's last message has its latest value"},
     .usual_role = "standby",
     .main_settings = {"takeover"},
     .key_metrics = {{{.name = "relay_unpublished",

@@ -8,8 +8,9 @@
 //
 // Guarantees
 //   1. Every change that the feed has is published at least once. It is repeated only after a failure.
-//   2. A key's last message in a topic has its latest value. The exception is a node that wakes from a long
-//      pause, publishes old changes again, and dies before it has caught up. No broker fences it.
+//   2. With a single node, a key's last message in a topic has its latest value. One of several nodes may
+//      come back from a pause or a partition, publish old changes again, and die before it has caught up.
+//      No broker fences it.
 #pragma once
 #include "mechanisms/core/contract.h"
 #include "mechanisms/core/picture.h"

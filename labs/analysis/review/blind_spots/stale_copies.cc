@@ -63,6 +63,18 @@ std::string advice_against_late_writes(const DataUse& write, const world::Group&
          ", or let a timer write it again.";
 }
 
+// A message that comes again does no harm if it only makes its subscriber read the original.
+std::string advice_against_late_messages(const world::System& system, const DataUses& uses,
+                                         const DataUse& write) {
+  const bool rereads = write.value == "{result}" && write.source &&
+                       uses[*write.source].is_sent_as_message() && !write.is_conditional;
+  const world::Group* const relay = relay_with_late_messages(system, uses, write);
+  if (relay == nullptr || rereads) return "";
+  return "A node of " + wording::group(relay->name) +
+         " may send an old message again, and then die. Give that relay one node, or let the "
+         "subscriber read the original.";
+}
+
 // A sweep or a cache forgets the oldest marks first.
 bool is_behind_fading_mark(const DataUses& uses, const DataUse& write) {
   return std::ranges::any_of(uses, [&](const DataUse& mark) {
@@ -417,13 +429,9 @@ std::optional<BlindSpot> store_without_repair(const world::System& system, Consi
   return std::nullopt;
 }
 
-bool overwrites_from_message(const DataUses& uses, const DataUse& write) {
-  return !rivals_of_message(uses, write).empty();
-}
-
 const world::Group* group_that_can_overtake(const DataUses& uses, const DataUse& write) {
   // Whoever takes the message over leaves the same mark, which turns the late write away.
-  if (!overwrites_from_message(uses, write) || write.is_marked()) return nullptr;
+  if (rivals_of_message(uses, write).empty() || write.is_marked()) return nullptr;
   return group_with_late_writes(write);
 }
 
@@ -461,6 +469,7 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
           "Keep its marks for good, or use none. Otherwise only the newer messages are turned "
           "away when they come again.";
     if (advice.empty() && late != nullptr) advice = advice_against_late_writes(write, *late);
+    if (advice.empty()) advice = advice_against_late_messages(system, uses, write);
     if (!advice.empty())
       return spot_at(write,
                      "overwrites a newer " + wording::group(write.key) +

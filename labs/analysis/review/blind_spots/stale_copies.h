@@ -36,10 +36,9 @@ std::optional<BlindSpot> copy_of_stale_read(const world::System& system, Consist
 // A search seldom leaves a copy behind for good, since a later write or a hint makes up for it.
 std::optional<BlindSpot> store_without_repair(const world::System& system, Consistency required);
 
-// Whether a message makes it change a key that others change too, and their order matters.
-bool overwrites_from_message(const DataUses& uses, const DataUse& write);
 // As group_with_late_writes(). Null if a late write can do no harm.
 const world::Group* group_that_can_overtake(const DataUses& uses, const DataUse& write);
+// A message makes a subscriber change a key that others change too, and their order matters.
 std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency required);
 
 // Likewise, an attempt that its caller has given up on may write after the retry, and after later requests.

@@ -6,6 +6,7 @@
 #include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/wiring.h"
 
 namespace review {
 namespace {
@@ -134,6 +135,19 @@ const world::Group* group_with_late_writes(const DataUse& write) {
                  store.kind->descriptor.operations.contains(Function::statements)
              ? &store
              : nullptr;
+}
+
+const world::Group* relay_with_late_messages(const world::System& system, const DataUses& uses,
+                                             const DataUse& write) {
+  for (const DataUse* const message : messages_to(uses, write)) {
+    const DataUse* const row = carrier_of(uses, *message);
+    const world::Group& source = row != nullptr ? *row->store : *message->service;
+    for (const world::Group& relay : system.groups)
+      if (relay.kind->descriptor.reads_change_feed && relay.shard_size() > 1 &&
+          has_line(relay, source) && has_line(relay, *message->store))
+        return &relay;
+  }
+  return nullptr;
 }
 
 }  // namespace review

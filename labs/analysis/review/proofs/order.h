@@ -21,4 +21,9 @@ std::string advice_for_order(const DataUses& uses, const DataUse& write, const D
 // timer and that write in which it can happen. Null if there is none.
 const world::Group* group_with_late_writes(const DataUse& write);
 
+// No broker fences a node of a relay. It may come back, send old messages again, and die before it has sent the
+// newer ones. This is the first relay with several nodes on the way to that write. Null if there is none.
+const world::Group* relay_with_late_messages(const world::System& system, const DataUses& uses,
+                                             const DataUse& write);
+
 }  // namespace review

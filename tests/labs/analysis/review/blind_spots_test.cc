@@ -6,6 +6,7 @@
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/premises.h"
 #include "labs/analysis/review/proofs/kept_writes.h"
+#include "labs/analysis/review/verdicts.h"
 #include "tests/labs/analysis/review/designs.h"
 
 namespace review {
@@ -80,14 +81,16 @@ TEST(Sessions, EachReadNeedsAReasonWhyItIsFresh) {
   EXPECT_TRUE(program::has(doubt("dynamo", ""), "lack a write"));
 }
 
+constexpr char kSingleRelay[] = "{ name = 'db-relay', kind = 'change-relay', count = 1 }, ";
+
 TEST(ReadModel, NeedsOneWriterInOrderOrARepair) {
   const auto is_sound = [](const std::string& broker, const std::string& indexer) {
     const Design design = small_design(
         "keys.count = 1",
         api("on.view = 'db.get view', on.edit = 'db.put row; q.publish m via outbox'") +
-            "{ name = 'db', kind = 'raft' }, { name = 'q', kind = '" + broker + "' }, " +
-            "{ name = 'indexer', kind = 'service', on.'q.m' = 'db.put view {value}', " + indexer +
-            " }",
+            kSingleRelay + "{ name = 'db', kind = 'raft' }, { name = 'q', kind = '" + broker +
+            "' }, " + "{ name = 'indexer', kind = 'service', on.'q.m' = 'db.put view {value}', " +
+            indexer + " }",
         {});
     return !late_overwrite(design.system, Consistency::eventual);
   };
@@ -120,7 +123,7 @@ TEST(ReadModel, GetsOnlyAdviceThatCanHelp) {
   const auto advice = [](const std::string& subscribers, const std::string& view) {
     const Design design =
         small_design("",
-                     api("on.view = 'view.get', on.edit = 'db.put'") + subscribers +
+                     api("on.view = 'view.get', on.edit = 'db.put'") + subscribers + kSingleRelay +
                          "{ name = 'db', kind = 'raft' }, { name = 'view', kind = '" + view + "' }",
                      {});
     return late_overwrite(design.system, Consistency::eventual).value_or(BlindSpot{}).advice;
@@ -165,8 +168,10 @@ TEST(Undo, WipesOutOthersUnlessItChecksItsOwnKey) {
   EXPECT_TRUE(
       loses_between_steps("on.save = 'db.add quota limit 9; db.put undo db.delete; db.get x'"));
   EXPECT_TRUE(loses_between_steps("on.save = 'db.put undo db.txn put {key} none; db.get x'"));
-  EXPECT_FALSE(loses_between_steps(
-      "on.save = 'db.put undo db.txn expect {key} {value} put {key} none; db.get x'"));
+  const std::string checked = " undo db.txn expect {key} {value} put {key} none; db.get x'";
+  EXPECT_FALSE(loses_between_steps("on.save = 'db.create" + checked));
+  // The value that this put has replaced does not come back.
+  EXPECT_TRUE(loses_between_steps("on.save = 'db.put" + checked));
 }
 
 TEST(Rollup, LosesWhatIsCountedBeforeItsReset) {
@@ -455,18 +460,39 @@ TEST(Premises, SayThatAScanIsCutShort) {
   EXPECT_EQ(premise("member:{key}:"), "");
 }
 
-TEST(Premises, SayThatNothingFencesARelay) {
-  const auto premise = [](const std::string& relay) {
-    return premise_of_relays(
-        small_design("",
-                     api("on.edit = 'db.put; log.publish edited via outbox'") + relay +
-                         "{ name = 'db', kind = 'database' }, { name = 'log', kind = 'broker' }",
-                     {})
-            .system);
+TEST(LateMessage, MayComeFromAnyRelayWithSeveralNodes) {
+  const auto doubt = [](const std::string& steps, const std::string& relay = "") {
+    const std::vector<BlindSpot> doubts = doubts_about_consistency(small_design(
+        "",
+        api("on.edit = 'db.put; log.publish edited via outbox', on.show = 'view.get'") + relay +
+            "{ name = 'w', kind = 'service', on.'log.edited' = '" + steps +
+            "' }, { name = 'db', kind = 'raft' }, { name = 'view', kind = 'raft' }, "
+            "{ name = 'log', kind = 'broker', count = 3 }",
+        {{"consistency", "eventual"}}));
+    return doubts.empty() ? "" : doubts.front().advice;
   };
-  EXPECT_TRUE(premise("").contains("a node of `db-relay` wakes"));
-  EXPECT_EQ(
-      premise("{ name = 'db-relay', kind = 'change-relay', count = 1, to = ['db', 'log'] }, "), "");
+  EXPECT_TRUE(doubt("view.put").contains("A node of `db-relay` may send an old message again"));
+  EXPECT_EQ(doubt("view.put", kSingleRelay), "");
+  EXPECT_EQ(doubt("db.get; view.put {key} {result}"), "");
+  EXPECT_EQ(doubt("view.txn expect seen:{id} \"\" put seen:{id} 1 put {key} {value}"), "");
+}
+
+TEST(ReadModel, MayKeepAWriteThatAFailoverThrowsAway) {
+  const Design design = design_in("view-of-a-discarded-write");
+  EXPECT_TRUE(program::has(doubts_about_consistency(design).at(0).clause, "then throws away"));
+}
+
+// Each run of a review is built from the system's text.
+TEST(LateMessage, HasAdviceThatWorksForAChangeFeedToo) {
+  const Design design = small_design(
+      "",
+      api("on.edit = 'db.put'") +
+          "{ name = 'w', kind = 'service', on.'db.changes' = 'work 1ms' }, { name = 'db', kind = "
+          "'database' }, { name = 'db-relay', kind = 'change-relay', count = 1 }",
+      {});
+  const world::System again = with_system(design, design.system).system;
+  EXPECT_EQ(again.groups.size(), design.system.groups.size());
+  EXPECT_EQ(again.find("db-relay")->count, 1u);
 }
 
 TEST(Premises, SayThatABoundIsForEachKey) {
