@@ -103,9 +103,7 @@ std::string premise_of_scans(const world::System& system) {
   for (const DataUse& scan : uses)
     for (const DataUse& write : uses)
       if (scan.is_answer && scan.function == core::Function::scan && write.writes() &&
-          write.meets(scan) &&
-          variants_of(write.key, *write.origin) >
-              clients::kMaxScanRows * variants_of(scan.key, *scan.origin))
+          write.meets(scan) && is_cut_short(scan, variants_of(write.key, *write.origin)))
         return " A scan of " + wording::group(scan.key) + " answers with only its first " +
                strings::format_integer(clients::kMaxScanRows, "key") +
                ", so users do not see later ones.";

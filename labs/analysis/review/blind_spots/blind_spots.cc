@@ -14,7 +14,6 @@
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
 #include "mechanisms/interfaces/store/access.h"
-#include "mechanisms/interfaces/store/scan.h"
 
 namespace review {
 namespace {
@@ -215,8 +214,7 @@ bool copies_part_of_scan(const DataUses& uses, const DataUse& copy) {
       counted[write.key] = std::max(counted[write.key], variants_of(write.key, *write.origin));
     }
     for (const auto& [pattern, count] : counted) keys += pattern == "{item}" ? 0 : count;
-    if (!is_drained && keys > clients::kMaxScanRows * variants_of(scan.key, *scan.origin))
-      return true;
+    if (!is_drained && is_cut_short(scan, keys)) return true;
   }
   return false;
 }

@@ -149,8 +149,8 @@ Gap gap_in_conditions(const Lineage& lineage, const DataUse& step) {
                      "Keep that list in a store.");
     if (read == nullptr || !branch->action.is_conditional()) continue;
     // A second attempt finds a counter only higher.
-    const bool only_opens = branch->action.above && !branch->action.up_to &&
-                            read->function == Function::add && read->amount() > 0;
+    const bool only_opens =
+        branch->action.above && !branch->action.up_to && read->always_counts_up();
     if (auto gap = gap_in_decision(lineage, *read, step, only_opens)) return gap;
   }
   // A user who is declined knows of it.

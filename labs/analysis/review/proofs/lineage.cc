@@ -81,7 +81,10 @@ Steps Lineage::victims_of(const DataUse& step) const {
              (write->function == Function::del || other.value == write->value);
     };
     const bool is_foreign = write->request != step.request;
-    if (write->action.limit || is_undo(*write) ||
+    const auto is_copied = [&](const DataUse& read) {
+      return read.request == step.request && read.function == Function::get && read.meets(*write);
+    };
+    if ((write->action.limit && std::ranges::none_of(uses_, is_copied)) || is_undo(*write) ||
         (is_foreign && write->timing == Timing::timer && clears(*write)) ||
         (is_foreign && write->has_private_key() && step.has_private_key()))
       return true;
@@ -111,12 +114,16 @@ bool Lineage::expects_result_of(const DataUse& write, const DataUse& read) const
 }
 
 bool Lineage::tells_items_apart(const DataUse& use) const {
-  return mentions(use.key, kNewNumber) ||
-         std::ranges::all_of(way_to(use), [&](const DataUse* step) {
-           return (!step->action.each || mentions(use.key, "{item}")) &&
-                  (!step->action.scatters || mentions(use.key, "{shard}") ||
-                   !mentions_any(use.value, {"{shard}", "{result}"}));
-         });
+  const auto has_own_number = [&](const DataUse& fan_out) {
+    if (mentions(use.key, kIdOfChange)) return fan_out.timing == Timing::awaited;
+    return mentions(use.key, kNewNumber) && use.counter &&
+           own_hops(fan_out, uses_[*use.counter]).empty();
+  };
+  return std::ranges::all_of(way_to(use), [&](const DataUse* step) {
+    return has_own_number(*step) || ((!step->action.each || mentions(use.key, "{item}")) &&
+                                     (!step->action.scatters || mentions(use.key, "{shard}") ||
+                                      !mentions_any(use.value, {"{shard}", "{result}"})));
+  });
 }
 
 bool Lineage::is_private(const DataUse& use) const {
@@ -163,7 +170,9 @@ const DataUse* Lineage::original_of(const DataUse& write) const {
     const bool has_value = !mentions_any(write.value, {"{value}", "{result}"}) ||
                            mentions_any(original.value, {"{value}", "{result}"});
     const bool keeps_each = is_private(write) || write.extends();
-    if (has_value && (!keeps_each || is_private(original) || original.extends()) &&
+    // A row that all requests share cannot stand for the rows of single keys.
+    const bool has_key = !mentions(write.key, "{key}") || mentions(original.key, "{");
+    if (has_value && ((has_key && !keeps_each) || is_private(original) || original.extends()) &&
         !is_cleared_by_its_request(original))
       return &original;
   }
@@ -253,6 +262,13 @@ bool follows_from(const std::string& text, const std::string& other) {
   return std::ranges::all_of(handlers::kPlaceholders, [&](std::string_view name) {
     return !mentions(text, name) || mentions(other, name);
   });
+}
+
+bool key_follows_from(const DataUse& use, const DataUse& other) {
+  const bool share_handler = own_hops(use, other).size() <= 1 && own_hops(other, use).size() <= 1;
+  const bool has_same_number = mentions(other.key, kNewNumber) && use.counter == other.counter;
+  return follows_from(use.key, other.key) && (has_same_number || !mentions(use.key, kNewNumber)) &&
+         (share_handler || !mentions_any(use.key, {"{second}", "{shard}"}));
 }
 
 std::string name_of_key(const DataUse& use) {

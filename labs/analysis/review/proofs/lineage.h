@@ -79,6 +79,9 @@ std::span<const Hop> own_hops(const DataUse& use, const DataUse& other);
 bool mentions_any(std::string_view text, std::initializer_list<std::string_view> placeholders);
 // Each placeholder of `text` is in `other` too.
 bool follows_from(const std::string& text, const std::string& other);
+// Likewise for their keys. But `{second}` and `{shard}` have the same value only within one handler, and a
+// number must come from the same `add`.
+bool key_follows_from(const DataUse& use, const DataUse& other);
 std::string name_of_key(const DataUse& use);          // For a sentence.
 std::string describe_overwrite(const DataUse& step);  // "deletes `cart:{key}`"
 

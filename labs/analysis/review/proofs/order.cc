@@ -36,7 +36,7 @@ auto deliveries_to(const DataUse& write) {
 bool is_decided_by(const DataUse& use, const DataUse& other) {
   const bool has_one_key =
       variants_of(use.key, *use.origin) == 1 && !DataUse{.key = use.key}.has_new_keys();
-  return has_one_key || follows_from(use.key, other.key);
+  return has_one_key || key_follows_from(use, other);
 }
 
 // The row whose node holds that message: the first that the update before it writes. Null unless the message

@@ -96,6 +96,9 @@ const DataUse* doubtful_counter(const Lineage& lineage, const DataUse& step) {
   const auto counts = [](const DataUse* write) {
     return write->function == Function::add && write->amount() >= 0;
   };
+  const auto never_lowers_it = [](const DataUse* write) {
+    return write->always_counts_up() || (write->function == Function::add && write->value == "0");
+  };
   if (step.source && mentions(step.key, "{result}") &&
       std::ranges::any_of(lineage.writes_to(uses[*step.source]), counts))
     return &uses[*step.source];
@@ -107,20 +110,22 @@ const DataUse* doubtful_counter(const Lineage& lineage, const DataUse& step) {
            (rival->counter && mentions(rival->key, kNewNumber) &&
             uses[*rival->counter].has_same_store(count) && uses[*rival->counter].key == count.key);
   };
-  const bool only_rises = !count.is_volatile() && count.amount() > 0 &&
+  const bool only_rises = !count.is_volatile() && count.always_counts_up() &&
                           guarantees(*count.store, core::Property::linearizable) &&
-                          std::ranges::all_of(lineage.writes_to(count), counts);
+                          std::ranges::all_of(lineage.writes_to(count), never_lowers_it);
   // Without a separator, the 11th row of user 3 has the same key as the first of user 31.
   const std::string number(kNewNumber);
   const bool is_set_apart = !mentions_any(step.key, {"}" + number, number + "{"});
   const bool numbers_all = only_rises && is_set_apart && count.store->cells <= step.store->cells &&
-                           !count.path.back().is_optional && follows_from(count.key, step.key) &&
+                           !count.path.back().is_optional && key_follows_from(count, step) &&
                            std::ranges::all_of(lineage.writes_to(step), has_same_numbers);
   return numbers_all ? nullptr : &count;
 }
 
 Gap gap_in_numbers(const Lineage& lineage, const DataUse& step) {
-  if (step.function != Function::put || lineage.check_of(step) != nullptr ||
+  // A check turns the second row away. That is a loss too, unless a user is told.
+  const bool is_checked = step.function == Function::create || lineage.check_of(step) != nullptr;
+  if (!sets_value(step.function) || (is_checked && step.timing == Timing::awaited) ||
       (mentions(step.key, "{id}") ||
        (mentions(step.key, "{value}") && value_count_of(*step.origin) == 0)))
     return std::nullopt;
@@ -131,7 +136,8 @@ Gap gap_in_numbers(const Lineage& lineage, const DataUse& step) {
   if (count == nullptr) return std::nullopt;
   return spot_at(step,
                  "can get the same number twice from " + name_of_key(*count) +
-                     " or another source, and then overwrites the row of another request",
+                     " or another source, and then " +
+                     (is_checked ? "drops its row" : "overwrites the row of another request"),
                  "Use `{id}`, or number all those rows with one `add` to a linearizable store, and "
                  "set that number apart in the key.");
 }
@@ -254,8 +260,8 @@ Gap gap_in_overwrite(const Lineage& lineage, const DataUse& step) {
                    "changes " + name_of_key(step) + ", and " + wording::group(step.store->name) +
                        " keeps only one of two concurrent changes",
                    "Let that store merge them, or isolate its transactions.");
-  if (!overwrites(step) && !(step.function == Function::add && is_undo(step))) return std::nullopt;
   if (Gap gap = gap_in_numbers(lineage, step)) return gap;
+  if (!overwrites(step) && !(step.function == Function::add && is_undo(step))) return std::nullopt;
   const Steps victims = lineage.victims_of(step);
   if (victims.empty()) return std::nullopt;
   if (is_undo(step)) return gap_in_undo(lineage, step);

@@ -85,12 +85,14 @@ std::vector<std::string> checked_keys(const handlers::Action& action) {
   return keys;
 }
 
-// Another key that the transaction of this write creates. Empty if there is none.
+// Another key that the transaction of this write creates, and that is the same in each attempt. Empty if there is
+// none.
 std::string mark_key(const std::vector<KeyOperation>& transaction, const KeyOperation& write) {
   for (const KeyOperation& check : transaction)
     for (const KeyOperation& put : transaction)
       if (check.expected == "" && check.key != write.key && put.function == Function::put &&
-          put.key == check.key)
+          put.key == check.key && !mentions(check.key, "{result}") &&
+          !mentions(check.key, "{second}") && !mentions(check.key, "{token}"))
         return check.key;
   return "";
 }
@@ -184,6 +186,13 @@ class DataTracer {
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
           bindings[static_cast<std::size_t>(sender)] = "0";
       return handlers::substitute(text, bindings);
+    }
+
+    // The message of a change feed has the key's new value, and not what was added to it.
+    void become_change(std::size_t write) {
+      if (function == Function::add) std::tie(value, counter) = std::pair(kNewNumber, write);
+      function = Function::send;
+      is_of_feed = true;
     }
 
     // Call it before `result` is replaced.
@@ -290,6 +299,7 @@ class DataTracer {
 
   void forward(const CallGraph::Visit& visit, Flow& flow) {
     if (flow.service->kind->has_local_store && flow.extends()) flow.extension = uses_.size() - 1;
+    const std::size_t change = uses_.size() - 1;
     for (const CallGraph::Call& call : visit.calls) {
       if (flow.reads() && !call.is_awaited) continue;
       Flow own = flow;
@@ -303,7 +313,7 @@ class DataTracer {
                           .is_optional = call.share < 1 || call.is_cached || call.action.fallback,
                           .has_fallback = call.action.fallback.has_value()});
       if (flow.service->kind->has_local_store && own.store->contract.offer.is_topic())
-        std::tie(own.function, own.is_of_feed) = std::pair(Function::send, true);
+        own.become_change(change);
       if (own.reads()) std::tie(flow.result, flow.source) = std::pair("{result}", uses_.size());
       if (own.function != Function::call || !is_users(*own.service)) uses_.push_back(own);
       make_call(call, own, flow);

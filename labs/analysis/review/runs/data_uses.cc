@@ -141,6 +141,10 @@ double DataUse::amount() const {
   return function == Function::add && core::parse(value, number) ? number : 1;
 }
 
+bool DataUse::always_counts_up() const {
+  return function == Function::add && !mentions(value, "{") && amount() > 0;
+}
+
 bool is_seldom_under_way(const DataUses& uses, const DataUse& write) {
   return write.timing == DataUse::Timing::timer ||
          std::ranges::none_of(uses, [&](const DataUse& other) {

@@ -134,7 +134,8 @@ struct DataUse {
       const DataUse& write) const;  // It scans a fixed range, and that can write beyond it.
   // The moment that its transaction reads at. A negative one is counted back from now.
   std::optional<core::Duration> as_of() const;
-  double amount() const;  // What it adds to a counter, or else 1.
+  double amount() const;          // What it adds to a counter, or else 1.
+  bool always_counts_up() const;  // It adds a fixed amount above 0.
 };
 using DataUses = std::vector<DataUse>;
 

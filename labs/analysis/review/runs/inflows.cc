@@ -285,7 +285,7 @@ void subtract_clearing(const DataUses& uses, const Inflows& all, const DataUse& 
     return;
   // A scan returns the first keys, so a sweep that leaves them in place never gets to the others.
   if (sweep != nullptr && sweep->searches() && other.function == Function::put &&
-      inflow.keys > clients::kMaxScanRows * variants_of(sweep->key, *sweep->origin))
+      is_cut_short(*sweep, inflow.keys))
     return;
   const double period = core::to_ms(other.period) / 1000;
   // The nodes of a timer all find the same rows of a store, but each has a memory of its own.
@@ -414,6 +414,17 @@ double variants_of(const std::string& pattern, const world::Group& origin) {
   for (const char* const like_key : {"{key}", "{item}", "{result}"})
     if (mentions(pattern, like_key)) variants *= std::max(1.0, keys);
   return variants * values;
+}
+
+bool is_cut_short(const DataUse& scan, double written_keys) {
+  double rows = written_keys;
+  if (scan.store != nullptr && scan.store->preload > 0 && rows > 0 &&
+      can_be_same_key(scan.key + "{item}", "{key}")) {
+    // The users' first keys have leading zeros, so they are not among the initial ones.
+    const double padded = std::pow(10, std::ceil(std::log10(rows)) - 1);
+    rows = std::max(rows, static_cast<double>(scan.store->preload) + padded);
+  }
+  return rows > clients::kMaxScanRows * variants_of(scan.key, *scan.origin);
 }
 
 double count_keys(const std::set<const world::Group*>& groups) {

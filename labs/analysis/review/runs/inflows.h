@@ -78,6 +78,8 @@ double shards_in_use(const DataUse& use);  // Of its service.
 double value_bytes(const DataUses& uses, const DataUse& write);
 // How many texts that pattern can stand for, within one second or one period.
 double variants_of(const std::string& pattern, const world::Group& origin);
+// Whether that scan may leave some out, if steps write that many keys in its range. Initial data counts too.
+bool is_cut_short(const DataUse& scan, double written_keys);
 // At most how many different keys those groups of users ask for.
 double count_keys(const std::set<const world::Group*>& groups);
 
