@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/analysis/review/blind_spots/stale_copies.h"
+#include "labs/analysis/review/proofs/order.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -153,6 +154,12 @@ Gap gap_in_conditions(const Lineage& lineage, const DataUse& step) {
         branch->action.above && !branch->action.up_to && read->always_counts_up();
     if (auto gap = gap_in_decision(lineage, *read, step, only_opens)) return gap;
   }
+  for (const DataUse* const row : outbox_rows_before(lineage.uses(), step))
+    if (row->function == Function::del && saves_users_value(step))
+      return spot_at(*row,
+                     "publishes nothing if the key that it deletes is already gone, and still "
+                     "reports success",
+                     "Publish that message with a put.");
   // A user who is declined knows of it.
   for (const DataUse& check : lineage.uses())
     if (is_check(check) && check.timing != Timing::awaited &&

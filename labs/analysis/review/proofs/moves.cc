@@ -34,11 +34,16 @@ bool is_done_before(const Lineage& lineage, const DataUse& work, const DataUse& 
 // A user who moves an amount of their own learns of a failure. Nobody does if others have counted it.
 Gap gap_in_subtraction(const Lineage& lineage, const DataUse& step) {
   if (!step.value.starts_with('-') ||
-      (step.timing != Timing::timer && !mentions(step.value, "{result}")))
+      (step.timing != Timing::timer && !mentions_any(step.value, {"{result}", kNewNumber})))
     return std::nullopt;
   const auto comes_too_late = [&](const DataUse& credit) {
-    return credit.request == step.request && credit.has_effect() &&
-           credit.value == step.value.substr(1) && !is_done_before(lineage, credit, step);
+    const DataUse* const balance = lineage.source_of(step);
+    const bool has_amount = credit.value == step.value.substr(1) ||
+                            (balance != nullptr && balance == lineage.source_of(credit)) ||
+                            (mentions(step.value, kNewNumber) &&
+                             mentions(credit.value, kNewNumber) && credit.counter == step.counter);
+    return &credit != &step && credit.request == step.request && credit.has_effect() &&
+           has_amount && !is_atomic_with(credit, step) && !is_done_before(lineage, credit, step);
   };
   if (std::ranges::none_of(lineage.uses(), comes_too_late)) return std::nullopt;
   return spot_at(step,
@@ -121,15 +126,29 @@ bool has_work(const Lineage& lineage, const DataUse& read) {
                                   std::ranges::any_of(lineage.uses(), needs_row)));
 }
 
+// Its transaction expects a state that a row has only once this read is done.
+bool waits_for_read(const Lineage& lineage, const DataUse& step, const DataUse& read) {
+  const DataUse* const check = lineage.check_of(step);
+  if (check == nullptr || !read.is_delivered()) return check != nullptr;
+  return !mentions(*check->expected, "{") &&
+         std::ranges::all_of(lineage.writes_to(read), [&](const DataUse* write) {
+           return (write->value != check->expected && !mentions(write->value, "{")) ||
+                  write->function == Function::del || is_atomic_with(read, *write) ||
+                  happens_before(read, *write);
+         });
+}
+
 // A message can wait for any time, and one timer knows nothing of another. But a user may take back what has not
 // been processed yet, and one who reads a shared key gets whatever is there.
 Gap gap_in_others_work(const Lineage& lineage, const DataUse& read, const DataUse& step) {
   const bool is_own = read.request == step.request;
   const bool is_asked_for = step.timing != Timing::timer && !(is_own && lineage.is_private(step));
-  if (!read.reads() || !read.meets(step) || !clears(step) || is_undo(step) || is_asked_for ||
-      (read.timing == Timing::awaited && (is_own || !read.has_private_key())) ||
+  const bool uses_it_up = step.function == Function::add && !step.always_counts_up() &&
+                          read.required && read.has_private_key();
+  if (!read.reads() || !read.meets(step) || !(clears(step) || uses_it_up) || is_undo(step) ||
+      is_asked_for || (read.timing == Timing::awaited && (is_own || !read.has_private_key())) ||
       happens_before(read, step) || is_atomic_with(read, step) || !has_work(lineage, read) ||
-      lineage.victims_of(step).empty() || lineage.check_of(step) != nullptr ||
+      lineage.victims_of(step).empty() || waits_for_read(lineage, step, read) ||
       (happens_before(step, read) && step.function == Function::put))
     return std::nullopt;
   if (read.searches() && step.timing == Timing::timer) return rows_of_another_scan(step);
@@ -142,10 +161,11 @@ Gap gap_in_others_work(const Lineage& lineage, const DataUse& read, const DataUs
 }  // namespace
 
 Gap gap_in_move(const Lineage& lineage, const DataUse& step) {
-  if (step.function == Function::add) return gap_in_subtraction(lineage, step);
-  if (!overwrites(step) || is_undo(step) || lineage.rewrites(step)) return std::nullopt;
+  const bool adds = step.function == Function::add;
+  if (Gap gap = adds ? gap_in_subtraction(lineage, step) : std::nullopt) return gap;
+  if (!(adds || overwrites(step)) || is_undo(step) || lineage.rewrites(step)) return std::nullopt;
   for (const DataUse& read : lineage.uses()) {
-    if (reads_what_it_takes(lineage, read, step))
+    if (!adds && reads_what_it_takes(lineage, read, step))
       if (Gap gap = gap_in_own_work(lineage, read, step)) return gap;
     if (Gap gap = gap_in_others_work(lineage, read, step)) return gap;
   }

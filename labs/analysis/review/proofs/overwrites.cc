@@ -37,8 +37,13 @@ bool may_not_be_merged(const DataUse& write) {
 }
 
 // The store knows what this put has seen, and the next get unites it with the others.
-bool keeps_siblings(const DataUse& read, const DataUse& step) {
+bool keeps_siblings(const world::System& system, const DataUse& read, const DataUse& step) {
+  const auto drops_some = [&](const OwnSetting& own) {
+    return own.callee == step.store &&
+           is_cured_by(own, *step.store->kind, core::Weakness::lost_update);
+  };
   return has_any_setting(*step.store, step.store->kind->descriptor.consistency.siblings) &&
+         std::ranges::none_of(own_settings(system), drops_some) &&
          own_hops(step, read).size() == 1 && own_hops(read, step).size() == 1 &&
          (!read.action.merge || read.action.merge->rule == handlers::Merge::Rule::unite);
 }
@@ -61,7 +66,7 @@ Gap gap_in_update(const Lineage& lineage, const DataUse& step, const Steps& vict
   const auto takes_turns = [&](const DataUse* write) {
     return write == &step || happens_before(*write, read) || happens_before(step, *write);
   };
-  if (keeps_siblings(read, step) ||
+  if (keeps_siblings(lineage.system(), read, step) ||
       (is_private && step.timing != Timing::timer && std::ranges::all_of(victims, takes_turns)))
     return std::nullopt;
   return spot_at(step,
@@ -75,12 +80,23 @@ Gap gap_in_undo(const Lineage& lineage, const DataUse& step) {
   const std::vector before(step.path.begin(), std::ranges::find_if(step.path, &Hop::is_undo));
   const bool is_only_attempt =
       mentions(step.key, kNewNumber) || repeats_of(lineage.system(), before).empty();
+  const auto finds_own_mark = [&](const DataUse& read) {
+    return is_atomic_with(read, step) && read.has_private_key() &&
+           (read.required || read.expected.value_or("") != "");
+  };
+  // Nothing brings back what such a put has replaced.
+  const auto has_overwritten = [&](const DataUse* write) {
+    return write->request == step.request && !is_undo(*write) && write->function == Function::put &&
+           lineage.check_of(*write) == nullptr;
+  };
   const DataUse* const check = lineage.check_of(step);
   const bool takes_only_its_own =
       lineage.is_private(step) ||
-      (check != nullptr && mentions_any(*check->expected, {"{id}", "{value}"}));
-  if (step.function == Function::add ? takes_only_its_own || step.is_guarded()
-                                     : takes_only_its_own && is_only_attempt)
+      (check != nullptr && mentions_any(*check->expected, {"{id}", "{value}"}) &&
+       std::ranges::none_of(lineage.writes_to(step), has_overwritten));
+  if (step.function == Function::add
+          ? takes_only_its_own || std::ranges::any_of(lineage.uses(), finds_own_mark)
+          : takes_only_its_own && is_only_attempt)
     return std::nullopt;
   return spot_at(step,
                  "can wipe out what another request or attempt has saved in " + name_of_key(step),
