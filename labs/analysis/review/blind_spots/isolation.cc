@@ -1,5 +1,6 @@
 #include "labs/analysis/review/blind_spots/isolation.h"
 
+#include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
@@ -85,6 +86,23 @@ std::optional<BlindSpot> separate_steps(const DataUses& uses, const DataUse& fir
   return std::nullopt;
 }
 
+// They are joined by `&`.
+bool runs_beside(const DataUse& use, const DataUse& other) {
+  const std::size_t fork = use.shared_hops(other);
+  return use.request == other.request && !is_nested(use, other) && use.path[fork].is_of_handler &&
+         use.path[fork].step == other.path[fork].step && !use.path[fork].is_undo &&
+         !other.path[fork].is_undo;
+}
+
+// It checks the key again. If it builds on the earlier result, only a check for that very value will do.
+bool checks_again(const DataUses& uses, const DataUse& use) {
+  const auto expects_result = [&](const DataUse& check) {
+    return is_same_step(check, use) && check.key == use.key && check.expected == "{result}";
+  };
+  return use.checks_own_key && (!use.is_in_transaction() || !mentions(use.value, "{result}") ||
+                                std::ranges::any_of(uses, expects_result));
+}
+
 // A lock does not join the two steps, since its holder may pause. Nor does a fence, which stops the old
 // holder only once the new one has written.
 std::optional<BlindSpot> same_key_twice(const DataUses& uses, const DataUse& first) {
@@ -93,10 +111,19 @@ std::optional<BlindSpot> same_key_twice(const DataUses& uses, const DataUse& fir
   };
   if (!(first.reads() || first.writes()) || std::ranges::none_of(uses, looks_at_it))
     return std::nullopt;
+  const auto fans_out = [](const Hop& hop) { return hop.is_manifold && !hop.is_undo; };
+  if (first.writes() && !first.is_sent_as_message() && first.timing == DataUse::Timing::awaited &&
+      std::ranges::any_of(first.path, fans_out) && !first.has_private_key() &&
+      !mentions_any(first.key, {"{item}", "{result}", "{shard}"}))
+    return spot_at(first,
+                   "changes " + wording::group(first.key) +
+                       " once for each item, and another request can come between them",
+                   "Change it in one step.");
   for (const DataUse& second : uses) {
-    if (!first.precedes(second) || last_message(second) != last_message(first) ||
-        !second.meets(first) || second.has_private_key() || !(first.writes() || second.writes()) ||
-        second.checks_own_key)
+    if (!(first.precedes(second) || runs_beside(first, second)) ||
+        last_message(second) != last_message(first) || !second.meets(first) ||
+        second.has_private_key() || !(first.writes() || second.writes()) ||
+        (first.reads() && checks_again(uses, second)))
       continue;
     const bool is_passed_on = second.source && &uses[*second.source] == &first &&
                               (second.is_conditional || mentions(second.value, "{result}"));
