@@ -264,14 +264,19 @@ bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& origi
   const auto may_stop_it = [&](const DataUse& check) {
     return is_check(check) && !check.has_new_keys() && check.precedes(write);
   };
-  if (write.timing != DataUse::Timing::timer || write.is_conditional || !renews(write, copy) ||
-      std::ranges::any_of(uses, may_stop_it) || drained_scan(uses, write) != nullptr)
+  const bool builds_on_it =
+      write.function == core::Function::add || write.function == core::Function::append;
+  if (write.timing != DataUse::Timing::timer || write.is_conditional || builds_on_it ||
+      !renews(write, copy) || std::ranges::any_of(uses, may_stop_it) ||
+      drained_scan(uses, write) != nullptr)
     return false;
   if (write.source && mentions(write.key, "{item}")) {
     const DataUse& list = uses[*write.source];
     const DataUse& listed = list.meets(copy) ? copy : original;
     if (!list.meets(listed) || list.leaves_out(listed)) return false;
     if (write.function == core::Function::del && &listed == &copy) return true;
+    if (list.searches() && is_cut_short(list, variants_of(listed.key, *listed.origin)))
+      return false;
     // A row that is deleted is in no later scan.
     const auto deletes_row = [&](const DataUse& use) {
       return use.function == core::Function::del && use.meets(original);
@@ -450,14 +455,14 @@ std::optional<BlindSpot> late_overwrite(const world::System& system, Consistency
           "brings back an old " + wording::group(write.key) + " if a message comes late or again",
           "Read the original, or ask for eventual consistency.");
     // The steps that follow a late one in its own row come again too.
-    if (write.has_private_key()) continue;
+    if (write.has_private_key() && advice.empty()) continue;
     const auto repairs = [&](const DataUse& other) {
       return renews_all(uses, other, write, write);
     };
     // A row that its request has written first, or a copy that another subscriber makes.
     const auto is_other_copy = [&](const DataUse& other) {
       return other.request == write.request && other.writes() && !other.is_volatile() &&
-             !other.has_private_key() &&
+             (!other.has_private_key() || write.has_private_key()) &&
              (other.timing == DataUse::Timing::awaited ||
               (other.function != core::Function::add && !other.meets(write)));
     };

@@ -123,15 +123,16 @@ const world::Group* group_with_late_writes(const DataUse& write) {
       return hop.caller;
     // One of its workers may go on with a call that has timed out, while another has the next. A deadline
     // is no help, since a node that has paused counts it from when it wakes.
-    if (&hop != &write.path.back() && hop.is_of_handler && hop.is_awaited &&
-        std::next(&hop)->is_of_handler)
+    if (&hop != &write.path.back() && hop.is_awaited && hop.callee->kind->works &&
+        !hop.caller->contract.offer.is_topic())
       return hop.callee;
   }
   if (write.service->shard_size() > 1) return write.service;
   // Without a leader, a node that wakes up takes an old attempt for the newest write. A database runs each
-  // attempt as a transaction, and one that has to start again may commit after its successors.
+  // attempt as a transaction, and one that has to start again may commit after its successors. The workers of
+  // any other store may overtake each other too.
   const world::Group& store = *write.store;
-  return (store.kind->has_local_store && !orders_writes_of_a_key(store)) ||
+  return (store.kind->has_local_store && !orders_writes_of_a_key(store)) || store.kind->works ||
                  store.kind->descriptor.operations.contains(Function::statements)
              ? &store
              : nullptr;

@@ -5,6 +5,7 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/proofs/order.h"
+#include "labs/analysis/review/runs/repeats.h"
 #include "labs/analysis/review/wording.h"
 
 namespace review {
@@ -14,6 +15,10 @@ using core::Function;
 
 bool is_row(const DataUse& use) {
   return use.writes() && !use.is_volatile() && !use.action.limit && !is_undo(use);
+}
+
+bool is_count(const DataUse& use) {
+  return use.function == Function::add || use.function == Function::append;
 }
 
 // Otherwise the row only happens to be written on the way, as a counter of all orders is.
@@ -26,13 +31,33 @@ bool is_reflected_in(const DataUse& row, const DataUse& view) {
          (mentions(row.key, "{key}") && mentions(view.key, "{key}"));
 }
 
-// The rows that its request writes before the view's message, or in any case before the user's answer.
+// The view has the same value as that row, and not merely something that is made of it.
+bool is_mirrored_in(const Lineage& lineage, const DataUse& row, const DataUse& view) {
+  const DataUse* const source = lineage.source_of(view);
+  return source != nullptr ? source->meets(row)
+                           : row.function == view.function && row.value == view.value;
+}
+
+// A crash cannot come between the two, since a change feed or an outbox carries the message.
+bool is_bound_to_follow(const Lineage& lineage, const DataUse& change, const DataUse& write) {
+  return own_hops(change, write).empty() ||
+         std::ranges::any_of(outbox_rows_before(lineage.uses(), write),
+                             [&](const DataUse* row) { return is_atomic_with(*row, change); });
+}
+
+// The rows that its request writes before the view's message, or in any case before the user's answer. Also the
+// row that the subscriber reads and copies.
 Steps originals_of(const Lineage& lineage, const DataUse& view) {
   return lineage.all([&](const DataUse& row) {
+    if (&row == lineage.source_of(view))
+      return row.is_sent_as_message() && !row.searches() && !row.is_volatile() &&
+             !row.meets(view) && !view.has_private_key() && view.function == Function::put;
+    const bool is_data = is_row(row) || (row.action.limit && !row.is_volatile() &&
+                                         is_served_later(lineage.uses(), row));
     const bool comes_first =
         row.timing == DataUse::Timing::awaited ||
         (happens_before(row, view) && !std::ranges::all_of(own_hops(view, row), &Hop::is_awaited));
-    return row.request == view.request && comes_first && is_row(row) && row.can_change() &&
+    return row.request == view.request && comes_first && is_data && row.can_change() &&
            !row.meets(view) && (row.has_private_key() || !view.has_private_key()) &&
            is_reflected_in(row, view);
   });
@@ -68,19 +93,46 @@ bool reaches(const Lineage& lineage, const DataUse& change, const DataUse& row,
   };
   Steps writes = lineage.writes_to(view);
   std::erase_if(writes, [&](const DataUse* write) {
-    return write->request != change.request ||
+    return write->request != change.request || is_undo(*write) != is_undo(change) ||
+           (row.function == Function::add && is_mirrored_in(lineage, row, view) &&
+            write->function == Function::add &&
+            (change.function != Function::add || change.value != write->value)) ||
            (write == &view && std::ranges::any_of(lineage.way_to(view), is_sent_too_early)) ||
            (follows_from(row.key, view.key) && !follows_from(change.key, write->key) &&
             !mentions_any(write->key, {"{item}", "{result}"}));
   });
-  const bool only_counts = view.function == Function::add || view.function == Function::append;
-  return only_counts ? !writes.empty() : always_leads_to_one(lineage, change, writes);
+  return is_count(view) ? !writes.empty() : always_leads_to_one(lineage, change, writes);
+}
+
+std::optional<BlindSpot> gap_in_delivery(const Lineage& lineage, const DataUse& view) {
+  for (const DataUse* const row : originals_of(lineage, view))
+    if (row->writes() && !row->is_sent_as_message() &&
+        (row->timing == DataUse::Timing::awaited || is_count(*row)) &&
+        is_mirrored_in(lineage, *row, view) && !is_bound_to_follow(lineage, *row, view))
+      return spot_at(*row,
+                     "may change " + name_of_key(*row) + " and crash before its message is safe",
+                     "Publish that `via outbox`, right after that very step.");
+  return std::nullopt;
+}
+
+// A mark lets a view take each request once, so its original must do the same.
+std::optional<BlindSpot> gap_in_count(const Lineage& lineage, const DataUse& view) {
+  for (const DataUse* const row : originals_of(lineage, view))
+    if (row->writes() &&
+        (is_count(*row) || (view.is_marked() && is_mirrored_in(lineage, *row, view) &&
+                            !lineage.source_of(view) && can_undo(*row, *row))) &&
+        !row->is_marked() && !repeats_of(lineage.system(), row->path).empty())
+      return spot_at(*row,
+                     "changes " + name_of_key(*row) + " twice if a call is retried, and " +
+                         name_of_key(view) + " may change only once",
+                     "Note the request's `{id}` in the transactions of both.");
+  return std::nullopt;
 }
 
 std::optional<BlindSpot> gap_in_view(const Lineage& lineage, const DataUse& view) {
   for (const DataUse* const row : originals_of(lineage, view))
     for (const DataUse* const change : lineage.writes_to(*row))
-      if (!is_undo(*change) && !reaches(lineage, *change, *row, view))
+      if (!reaches(lineage, *change, *row, view))
         return spot_at(view,
                        "may leave " + name_of_key(view) + " in " +
                            wording::group(view.store->name) + " as it is after " +
@@ -130,7 +182,7 @@ std::optional<BlindSpot> gap_in_list(const Lineage& lineage, const DataUse& view
   for (const DataUse* const change : lineage.writes_to(*original)) {
     const auto announces_it = [&](const DataUse* entry) {
       return is_atomic_with(*entry, *change) || (!is_drained && entry->precedes(*change)) ||
-             (entry->request == change->request && entry->is_delivered());
+             (entry->is_delivered() && is_bound_to_follow(lineage, *change, *entry));
     };
     if (change->timing == DataUse::Timing::awaited && !is_undo(*change) && !change->meets(view) &&
         !list->meets(*change) && std::ranges::none_of(lineage.writes_to(*list), announces_it))
@@ -158,7 +210,8 @@ std::optional<BlindSpot> diverging_view(const world::System& system, Consistency
   const Lineage lineage(system);
   for (const DataUse* const view : views_in(lineage))
     if (view->is_sent_as_message())
-      if (auto gap = gap_in_view(lineage, *view)) return gap;
+      for (const auto find : {gap_in_view, gap_in_count, gap_in_delivery})
+        if (auto gap = find(lineage, *view)) return gap;
   return std::nullopt;
 }
 
