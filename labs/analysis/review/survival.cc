@@ -4,11 +4,13 @@
 
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/quorums.h"
+#include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/incidents/long_outage.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/interruptions.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 
@@ -261,6 +263,21 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
               : doubt_about_brokers(design, examination.usual());
 }
 
+// A run shows that work can be lost. The step at which a proof stops says what to change.
+std::optional<Judgment> judge_lost_work(Examination& examination) {
+  const Design& design = examination.design();
+  const Finding found = search_lost_work(examination.runner(), design);
+  if (!found.is_broken) return std::nullopt;
+  std::vector<BlindSpot> spots = durability_blind_spots(design.system);
+  if (const auto claim = abandoned_claim(design.system, time_to_resume(design)))
+    spots.insert(spots.begin(), *claim);
+  const std::string note =
+      spots.empty() ? "" : " Note that " + spots[0].clause + ". " + spots[0].advice;
+  return missed_for(
+      {{.weakness = {Weakness::Type::lost_writes, "", found.sentence + note, found.run}}},
+      "lost work", 1);
+}
+
 }  // namespace
 
 Judgment judge_survival(Examination& examination, std::size_t first) {
@@ -284,6 +301,8 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
   }
   Judgment survived = describe_survival(examination, types);
   Verdict& verdict = survived.verdict;
+  if (verdict.status != Status::missed)
+    if (const auto missed = judge_lost_work(examination)) return *missed;
   for (std::size_t stage = 0; stage < stages; ++stage)
     for (const Trial& trial : trials_of_stage(examination, types, stage))
       if (verdict.status == Status::met)

@@ -22,6 +22,7 @@
 #include "labs/analysis/review/survival.h"
 #include "labs/analysis/review/trials/consistency.h"
 #include "labs/analysis/review/trials/effects.h"
+#include "labs/analysis/review/trials/interruptions.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -351,6 +352,11 @@ Judgment judge_consistency(Examination& examination) {
       return missed;
     }
   if (const auto missed = judge_lost_writes(examination)) return *missed;
+  if (Finding wrong = search_wrong_answers(examination.runner(), design); wrong.is_broken) {
+    if (!doubts.empty())
+      wrong.sentence += " Note that " + doubts[0].clause + ". " + doubts[0].advice;
+    return missed_for({diagnose_staleness(design.system, wrong)}, "stale reads", 1);
+  }
   const std::string found = "No anomaly in " + strings::format_integer(search.reads, "read") +
                             ", in " + strings::format_integer(search.runs, "run") +
                             " with random faults";

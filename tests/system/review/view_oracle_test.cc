@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "labs/analysis/review/review.h"
+#include "labs/analysis/review/trials/interruptions.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/engine/catalog/labs.h"
 #include "labs/engine/world/simulated.h"
@@ -112,7 +113,9 @@ class ViewGenerator {
         "kind = 'database', count = 3", "kind = 'ranges', count = 3, settings.ranges = 6",
         "kind = 'dynamo', count = 3",   "kind = 'multi-leader', count = 3",
         "kind = 'replica', count = 3"};
-    return "{ name = 'db', " + any(kinds) + " },\n{ name = 'view', " + pick(kinds) + " },\n";
+    const std::string groups =
+        "{ name = 'db', " + any(kinds) + " },\n{ name = 'view', " + pick(kinds) + " },\n";
+    return groups + any({"", "{ name = 'db-relay', kind = 'change-relay', count = 1 },\n"});
   }
 
   core::Rng rng_;
@@ -237,7 +240,10 @@ TEST_P(ViewOracle, FindsNoWrongViewInADesignThatPassesTheProofs) {
     const std::optional<review::Design> design = read_generated(text);
     if (!design || !review::doubts_about_consistency(*design).empty()) continue;
     ++passed;
-    const std::string wrong = wrong_view_in(*design, seed, trials<int>(6, 20));
+    std::string wrong = wrong_view_in(*design, seed, trials<int>(6, 20));
+    // If the review's interruptions find something here, then either they or the proofs are wrong.
+    review::Runner runner{.go_on = [] { return true; }};
+    wrong += review::search_wrong_answers(runner, *design).sentence;
     EXPECT_TRUE(wrong.empty() || misses_its_load(*design))
         << "Seed " << seed << ": " << wrong << "\n"
         << text;
