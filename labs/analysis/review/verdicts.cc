@@ -575,6 +575,8 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
     }
   if (result.verdict.status == Status::met) {
     add_doubt(result.verdict, gap_in_trials(examination, topic));
+    if (result.verdict.status == Status::met && topic == Topic::consistency)
+      add_doubt(result.verdict, gap_between_answers(examination.runner(), examination.design()));
     result = judge_other_occasions(examination, topic, result);
   }
   if (result.verdict.status == Status::met && topic == Topic::budget)

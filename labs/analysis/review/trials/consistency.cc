@@ -10,6 +10,7 @@
 #include "labs/analysis/review/histories/transactions.h"
 #include "labs/analysis/review/histories/user_view.h"
 #include "labs/analysis/review/runs/periods.h"
+#include "labs/analysis/review/runs/story_run.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
@@ -340,7 +341,58 @@ Finding try_crowd(Runner& runner, const Design& design, const Search& search) {
   return search.judge(experiment, episodes);
 }
 
+// By endpoint.
+using Answers = std::map<std::string, std::string>;
+
+Answers answers_when_quiet(StoryRun& quiet) {
+  quiet.settle();
+  return quiet.ask_readers();
+}
+
+// Empty unless two endpoints have the same answer in `calm`, and not in `answers`.
+std::string describe_drift(const Answers& calm, const Answers& answers) {
+  for (const auto& [one, own] : answers)
+    for (const auto& [other, others] : answers)
+      if (one < other && own != others && calm.contains(one) && calm.contains(other) &&
+          !calm.at(one).empty() && calm.at(one) == calm.at(other))
+        return wording::group(one) + " and " + wording::group(other) +
+               " give the same answer without faults, and can stay different after one.";
+  return "";
+}
+
 }  // namespace
+
+Doubt gap_between_answers(Runner& runner, const Design& design) {
+  if (!has_named_endpoints(design.system)) return {};
+  Experiment experiment(runner, contended_system(design, 1));
+  play(experiment, {});
+  StoryRun without_faults(experiment, {});
+  const Answers calm = answers_when_quiet(without_faults);
+  std::multiset<std::string> values;
+  for (const auto& [endpoint, answer] : calm)
+    if (!answer.empty()) values.insert(answer);
+  if (std::ranges::adjacent_find(values) == values.end()) return {};
+  const auto judge = [&](Experiment& faulty, const Episodes& episodes) -> Finding {
+    play(faulty, with_early_stop(episodes));
+    StoryRun quiet(faulty, {});
+    if (episodes.empty() || describe_drift(calm, answers_when_quiet(quiet)).empty()) return {};
+    quiet.wait_for_leases();
+    const std::string drift = describe_drift(calm, answers_when_quiet(quiet));
+    return {.is_broken = !drift.empty(),
+            .sentence = drift,
+            .run = quiet.experiment().evidence("Two answers drift apart", core::Time::max())};
+  };
+  const Finding found = run_search(
+      runner, {.system = [&](std::uint64_t seed) { return contended_system(design, seed); },
+               .judge = judge,
+               .prefers_stores = false,
+               .runs = design.assumptions.search_runs,
+               .design = design});
+  if (!found.is_broken) return {};
+  return {"But " + found.sentence +
+              " If one is a copy of the other, change both in one transaction, or `via outbox`.",
+          found.run};
+}
 
 std::vector<std::string> doubts_about_linearizability(const world::System& system) {
   std::vector<std::string> reasons;

@@ -499,6 +499,11 @@ const KnownDesign kKnownDesigns[] = {
     {"three-random-attempts", "survive", "does not answer in time"},
     {"one-stall-opens-the-breaker", "", "for as long as `api.to.rates.breaker.open_for`"},
     {"fan-out-draws-many-stalls", "", "too rare for these runs"},
+    {"reset-scans-old-rows-first", "load", "before anything resets its counter"},
+    {"feed-charges-the-running-total", "", "how fast the step `billing.add"},
+    {"append-under-read-committed", "", ""},
+    {"transaction-replaces-the-result", "", ""},
+    {"counter-mirrored-by-two-steps", "", "give the same answer without faults"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
