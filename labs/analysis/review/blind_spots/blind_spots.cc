@@ -141,8 +141,7 @@ bool has_twin(const DataUses& uses, const DataUse& one) {
           mentions(other.value, "{value}")));
     // A subscriber tries until it has succeeded, which harms only what counts twice.
     if (one.timing != Timing::awaited || other.timing != Timing::awaited)
-      return is_same && one.timing != Timing::awaited &&
-             (one.function == Function::add || one.function == Function::append);
+      return is_same && one.timing != Timing::awaited && one.accumulates();
     return (is_same || belong_together(uses, one, other)) && is_read_again(uses, other);
   });
 }
@@ -267,9 +266,7 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
       }))
     return spot("keeps its first value when its original changes", "Write it with `put`.");
   const auto counts_twice = [&]() -> std::optional<BlindSpot> {
-    if (!write.is_delivered() || write.is_marked() ||
-        (write.function != Function::add && write.function != Function::append))
-      return std::nullopt;
+    if (!write.is_delivered() || write.is_marked() || !write.accumulates()) return std::nullopt;
     return spot("counts twice if a message comes again",
                 "Note each message's `{id}` in the same transaction, and never delete that.");
   };

@@ -264,9 +264,7 @@ bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& origi
   const auto may_stop_it = [&](const DataUse& check) {
     return is_check(check) && !check.has_new_keys() && check.precedes(write);
   };
-  const bool builds_on_it =
-      write.function == core::Function::add || write.function == core::Function::append;
-  if (write.timing != DataUse::Timing::timer || write.is_conditional || builds_on_it ||
+  if (write.timing != DataUse::Timing::timer || write.is_conditional || write.accumulates() ||
       !renews(write, copy) || std::ranges::any_of(uses, may_stop_it) ||
       drained_scan(uses, write) != nullptr)
     return false;

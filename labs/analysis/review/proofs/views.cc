@@ -17,10 +17,6 @@ bool is_row(const DataUse& use) {
   return use.writes() && !use.is_volatile() && !use.action.limit && !is_undo(use);
 }
 
-bool is_count(const DataUse& use) {
-  return use.function == Function::add || use.function == Function::append;
-}
-
 // Otherwise the row only happens to be written on the way, as a counter of all orders is.
 bool is_reflected_in(const DataUse& row, const DataUse& view) {
   if (row.value == view.value && row.function == view.function &&
@@ -101,13 +97,13 @@ bool reaches(const Lineage& lineage, const DataUse& change, const DataUse& row,
            (follows_from(row.key, view.key) && !follows_from(change.key, write->key) &&
             !mentions_any(write->key, {"{item}", "{result}"}));
   });
-  return is_count(view) ? !writes.empty() : always_leads_to_one(lineage, change, writes);
+  return view.accumulates() ? !writes.empty() : always_leads_to_one(lineage, change, writes);
 }
 
 std::optional<BlindSpot> gap_in_delivery(const Lineage& lineage, const DataUse& view) {
   for (const DataUse* const row : originals_of(lineage, view))
     if (row->writes() && !row->is_sent_as_message() &&
-        (row->timing == DataUse::Timing::awaited || is_count(*row)) &&
+        (row->timing == DataUse::Timing::awaited || row->accumulates()) &&
         is_mirrored_in(lineage, *row, view) && !is_bound_to_follow(lineage, *row, view))
       return spot_at(*row,
                      "may change " + name_of_key(*row) + " and crash before its message is safe",
@@ -119,8 +115,8 @@ std::optional<BlindSpot> gap_in_delivery(const Lineage& lineage, const DataUse& 
 std::optional<BlindSpot> gap_in_count(const Lineage& lineage, const DataUse& view) {
   for (const DataUse* const row : originals_of(lineage, view))
     if (row->writes() &&
-        (is_count(*row) || (view.is_marked() && is_mirrored_in(lineage, *row, view) &&
-                            !lineage.source_of(view) && can_undo(*row, *row))) &&
+        (row->accumulates() || (view.is_marked() && is_mirrored_in(lineage, *row, view) &&
+                                !lineage.source_of(view) && can_undo(*row, *row))) &&
         !row->is_marked() && !repeats_of(lineage.system(), row->path).empty())
       return spot_at(*row,
                      "changes " + name_of_key(*row) + " twice if a call is retried, and " +

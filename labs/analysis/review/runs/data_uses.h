@@ -81,6 +81,9 @@ struct DataUse {
   bool extends() const {
     return function == core::Function::append || function == core::Function::insert;
   }
+  bool accumulates() const {  // Doing it twice counts twice.
+    return function == core::Function::add || function == core::Function::append;
+  }
   bool reads() const { return function == core::Function::get || searches(); }
   bool writes() const { return core::is_store_function(function) && !reads(); }
   // A message that goes through an outbox is part of the write before it.
