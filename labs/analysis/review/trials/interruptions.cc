@@ -161,30 +161,21 @@ std::string describe_interruption(const world::System& system, const Interruptio
 
 // --- The search.
 
-struct InterruptedRun {
-  Finding finding{};
-  std::uint64_t events = 0;
-};
-
-InterruptedRun try_interruption(const Experiment& ready, const Story& story,
-                                const Interruption& interruption, const Ending& expected,
-                                Concern concern) {
+Finding try_interruption(const Experiment& ready, const Story& story,
+                         const Interruption& interruption, const Ending& expected,
+                         Concern concern) {
   StoryRun run(ready, story);
-  Experiment& experiment = run.experiment();
   run.play_with(interruption);
-  std::string harm;
-  if (run.is_acknowledged() && !describe_difference(expected, ending_of(run, concern)).empty()) {
-    run.wait_for_leases();
-    harm = describe_difference(expected, ending_of(run, concern));
-  }
-  const std::uint64_t events = experiment.world().event_count() - ready.world().event_count();
-  if (harm.empty()) return {.events = events};
-  return {.finding = {.is_broken = true,
-                      .sentence = describe_story(story) + harm + " In that run, " +
-                                  describe_interruption(ready.system(), interruption) + ".",
-                      .store = interruption.step.store,
-                      .run = experiment.evidence("A step is interrupted", interruption.moment())},
-          .events = events};
+  if (!run.is_acknowledged() || describe_difference(expected, ending_of(run, concern)).empty())
+    return {};
+  run.wait_for_leases();
+  const std::string harm = describe_difference(expected, ending_of(run, concern));
+  if (harm.empty()) return {};
+  return {.is_broken = true,
+          .sentence = describe_story(story) + harm + " In that run, " +
+                      describe_interruption(ready.system(), interruption) + ".",
+          .store = interruption.step.store,
+          .run = run.experiment().evidence("A step is interrupted", interruption.moment())};
 }
 
 // The requests of a story come from one user, whatever `{user}` is used for.
@@ -197,25 +188,20 @@ world::System system_for_stories(const Design& design) {
 }
 
 Finding search_interruptions(Runner& runner, const Design& design, Concern concern) {
-  constexpr std::uint64_t kMaxEvents = 6'000'000;
   const std::set<Story> stories = stories_of(design.system, concern);
   if (stories.empty() || !has_named_endpoints(design.system)) return {};
   const Experiment ready(runner, system_for_stories(design), design.assumptions.seed);
-  std::uint64_t events = 0;
   for (const Story& story : stories) {
-    if (events > kMaxEvents) break;
     StoryRun calm(ready, story);
     calm.play_in_turns();
     const std::vector<Interruption> interruptions = interruptions_of(calm, concern);
     if (interruptions.empty() || !calm.is_acknowledged()) continue;
     const Ending expected = expected_ending(ready, calm, story, concern);
     if (expected.empty()) continue;
-    for (const InterruptedRun& run : runner.map(interruptions, [&](const Interruption& one) {
+    for (const Finding& found : runner.map(interruptions, [&](const Interruption& one) {
            return try_interruption(ready, story, one, expected, concern);
-         })) {
-      if (run.finding.is_broken) return run.finding;
-      events += run.events;
-    }
+         }))
+      if (found.is_broken) return found;
   }
   return {};
 }
