@@ -263,19 +263,24 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
               : doubt_about_brokers(design, examination.usual());
 }
 
-// A run shows that work can be lost. The step at which a proof stops says what to change.
+// A run has shown the flaw. The step at which a proof stops says what to change.
+Judgment missed_in_run(const Finding& found, Weakness::Type type, const BlindSpot* spot) {
+  const std::string note =
+      spot != nullptr ? " Note that " + spot->clause + ". " + spot->advice : "";
+  return missed_for({{.weakness = {type, "", found.sentence + note, found.run}}}, "lost work", 1);
+}
+
 std::optional<Judgment> judge_lost_work(Examination& examination) {
   const Design& design = examination.design();
-  const Finding found = search_lost_work(examination.runner(), design);
+  const auto claim = abandoned_claim(design.system, time_to_resume(design));
+  if (const Finding found = search_stopped_timers(examination.runner(), design); found.is_broken)
+    return missed_in_run(found, Weakness::Type::errors, claim ? &*claim : nullptr);
+  if (design.requirements.survival->may_lose_writes) return std::nullopt;
+  const Finding found = search_lost_writes(examination.runner(), design);
   if (!found.is_broken) return std::nullopt;
   std::vector<BlindSpot> spots = durability_blind_spots(design.system);
-  if (const auto claim = abandoned_claim(design.system, time_to_resume(design)))
-    spots.insert(spots.begin(), *claim);
-  const std::string note =
-      spots.empty() ? "" : " Note that " + spots[0].clause + ". " + spots[0].advice;
-  return missed_for(
-      {{.weakness = {Weakness::Type::lost_writes, "", found.sentence + note, found.run}}},
-      "lost work", 1);
+  if (claim) spots.insert(spots.begin(), *claim);
+  return missed_in_run(found, Weakness::Type::lost_writes, spots.empty() ? nullptr : &spots[0]);
 }
 
 }  // namespace

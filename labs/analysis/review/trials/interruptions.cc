@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-enum class Concern : std::uint8_t { answers, timers, timers_and_writes };
+enum class Concern : std::uint8_t { answers, writes, timers };
 
 // --- The stories.
 
@@ -81,7 +81,7 @@ std::vector<Interruption> interruptions_of(const StoryRun& calm, Concern concern
 
 // --- How they end.
 
-// Only the parts that the trial is concerned with are filled.
+// Only the part that the trial is concerned with is filled.
 struct Ending {
   std::map<std::string, std::string> answers{};  // By endpoint.
   std::map<std::string, std::size_t> written_keys{};
@@ -94,7 +94,7 @@ Ending ending_of(StoryRun& run, Concern concern) {
   run.settle();
   if (concern == Concern::answers) return {.answers = run.ask_readers()};
   if (concern == Concern::timers) return {.finished_timers = run.finished_timers()};
-  return {.written_keys = run.written_keys(), .finished_timers = run.finished_timers()};
+  return {.written_keys = run.written_keys()};
 }
 
 // Whatever depends on the time, or on how often a timer has run, is no use as a measure. So the story is also
@@ -212,10 +212,13 @@ Finding search_wrong_answers(Runner& runner, const Design& design) {
   return search_interruptions(runner, design, Concern::answers);
 }
 
-Finding search_lost_work(Runner& runner, const Design& design) {
-  return search_interruptions(
-      runner, design,
-      design.requirements.survival->may_lose_writes ? Concern::timers : Concern::timers_and_writes);
+Finding search_lost_writes(Runner& runner, const Design& design) {
+  return search_interruptions(runner, design, Concern::writes);
+}
+
+Finding search_stopped_timers(Runner& runner, const Design& design) {
+  if (timers_of(design.system).empty()) return {};
+  return search_interruptions(runner, design, Concern::timers);
 }
 
 }  // namespace review

@@ -12,7 +12,8 @@ namespace review {
 // before a write while a later request passes it.
 Finding search_wrong_answers(Runner& runner, const Design& design);
 
-// If a node restarts after any step, each timer must finish again. Unless writes may be lost, each must still be made.
-Finding search_lost_work(Runner& runner, const Design& design);
+// If a node restarts after any step, each write must still be made, and each timer must finish again.
+Finding search_lost_writes(Runner& runner, const Design& design);
+Finding search_stopped_timers(Runner& runner, const Design& design);
 
 }  // namespace review

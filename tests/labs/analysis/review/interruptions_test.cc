@@ -35,9 +35,14 @@ Finding wrong_answers_in(const Design& design) {
   return search_wrong_answers(runner, design);
 }
 
-Finding lost_work_in(const Design& design) {
+Finding lost_writes_in(const Design& design) {
   Runner runner{.go_on = [] { return true; }};
-  return search_lost_work(runner, design);
+  return search_lost_writes(runner, design);
+}
+
+Finding stopped_timers_in(const Design& design) {
+  Runner runner{.go_on = [] { return true; }};
+  return search_stopped_timers(runner, design);
 }
 
 testing::AssertionResult tells(const Finding& found, const std::vector<std::string>& parts) {
@@ -114,26 +119,26 @@ TEST(Interruptions, LetATimerRepairAView) {
 
 TEST(Interruptions, FindAWriteThatAnEarlyMarkTurnsAway) {
   Design early = view_design("db.put", "view.create seen:{id} 1; view.put order:{id}");
-  EXPECT_TRUE(tells(lost_work_in(early), {"`order:*` in `view` is never made", "`create seen:"}));
+  EXPECT_TRUE(tells(lost_writes_in(early), {"`order:*` in `view` is never made", "`create seen:"}));
   early.requirements.survival->may_lose_writes = true;
-  EXPECT_EQ(lost_work_in(early).sentence, "");
-  EXPECT_EQ(
-      lost_work_in(view_design("db.put", "view.put order:{id}; view.create seen:{id} 1")).sentence,
-      "");
+  EXPECT_FALSE(summary_of(quick_review(early)).contains("is never made"));
+  EXPECT_EQ(lost_writes_in(view_design("db.put", "view.put order:{id}; view.create seen:{id} 1"))
+                .sentence,
+            "");
 }
 
 TEST(Interruptions, TakeARowWithAnotherNumberForTheSameRow) {
-  EXPECT_EQ(lost_work_in(view_design("db.put", "view.add next; view.put order:{result}")).sentence,
-            "");
+  EXPECT_EQ(
+      lost_writes_in(view_design("db.put", "view.add next; view.put order:{result}")).sentence, "");
 }
 
 TEST(Interruptions, FindATimerThatItsOwnClaimLocksOut) {
   const auto design = [](const std::string& job) {
     return timer_design("on.show = 'db.get report'", job);
   };
-  EXPECT_TRUE(tells(lost_work_in(design("db.create busy 1; db.put report 1; db.delete busy")),
+  EXPECT_TRUE(tells(stopped_timers_in(design("db.create busy 1; db.put report 1; db.delete busy")),
                     {"`cron.on.every-5s` never finishes again"}));
-  EXPECT_EQ(lost_work_in(design("db.create busy:{tick} 1; db.put report 1")).sentence, "");
+  EXPECT_EQ(stopped_timers_in(design("db.create busy:{tick} 1; db.put report 1")).sentence, "");
 }
 
 std::string drift_in(const std::string& steps) {
