@@ -151,6 +151,30 @@ std::string overload_elsewhere_in_pool(const Outcome& outcome, const std::string
   return blames_pool ? clause : "";
 }
 
+// A call that times out sooner than its callee usually answers has begun too late. Then the cause is an earlier
+// call, if that took most of the time of the requests that have failed. Null if there is none.
+const Connection* earlier_wait(const Outcome& outcome, const Connection& requests,
+                               const Connection& last) {
+  if (last.mean_failure_ms() >= last.mean_answer_ms().value_or(0)) return nullptr;
+  const Connection* longest = nullptr;
+  for (const Connection& other : outcome.connections)
+    if (other.caller == last.caller && &other != &last &&
+        other.waited_ms() > (longest != nullptr ? longest->waited_ms() : requests.failure_ms / 2))
+      longest = &other;
+  return longest;
+}
+
+// Empty unless the time runs out before the calls reach the callee at the end of `path`.
+std::string waiting_sentence(const Outcome& outcome, const std::vector<const Connection*>& path) {
+  const Connection& last = *path.back();
+  if (!overload_clause(outcome, last.callee).empty()) return "";
+  const std::string calls = "Calls from " + last.caller + " to ";
+  if (last.mean_answer_ms() && last.held_ms > last.waited_ms() / 2)
+    return calls + last.callee + " wait for " + last.awaited + ".";
+  const Connection* const earlier = earlier_wait(outcome, *path.front(), last);
+  return earlier != nullptr ? calls + earlier->callee + " use up the time." : "";
+}
+
 // Why the calls of this group fail. `requests` tell what their users were told, if anything.
 std::string cause_sentence(const Outcome& outcome, const std::string& group,
                            const Requests& requests) {
@@ -159,6 +183,8 @@ std::string cause_sentence(const Outcome& outcome, const std::string& group,
   const auto is_blamed = [&](const Connection* connection) {
     return blames(reason, connection->callee);
   };
+  if (!path.empty() && 2 * requests.unknown > requests.failed && !path.back()->is_breaker_open)
+    if (const std::string wait = waiting_sentence(outcome, path); !wait.empty()) return wait;
   // A caller that times out blames its own callee, although that only waits for another.
   const bool is_vague = reason.empty() || std::ranges::any_of(path, is_blamed);
   if (!path.empty() && is_vague && !is_blamed(path.back()))

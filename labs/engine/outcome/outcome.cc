@@ -40,6 +40,10 @@ std::optional<double> Connection::mean_answer_ms() const {
   return answer_ms / static_cast<double>(calls - failed);
 }
 
+double Connection::mean_failure_ms() const {
+  return failed == 0 ? 0 : failure_ms / static_cast<double>(failed);
+}
+
 double Connection::mean_wait_ms() const {
   return calls == 0 ? 0 : waited_ms() / static_cast<double>(calls);
 }

@@ -103,6 +103,7 @@ struct Connection {
 
   double failed_share() const;
   std::optional<double> mean_answer_ms() const;  // Nullopt if no call was answered.
+  double mean_failure_ms() const;                // 0 if no call has failed.
   // How long the callers have waited in all, and for one call, whether it was answered or not.
   double waited_ms() const { return answer_ms + failure_ms; }
   double mean_wait_ms() const;

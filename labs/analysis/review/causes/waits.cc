@@ -1,13 +1,6 @@
 #include "labs/analysis/review/causes/waits.h"
 
 namespace review {
-namespace {
-
-double mean_failure_ms(const outcome::Connection& calls) {
-  return calls.failed > 0 ? calls.failure_ms / static_cast<double>(calls.failed) : 0;
-}
-
-}  // namespace
 
 const world::Group& slowest_hop(const LoadResult& load, const world::Group& start,
                                 bool counts_failures) {
@@ -15,7 +8,7 @@ const world::Group& slowest_hop(const LoadResult& load, const world::Group& star
   const outcome::Connection* timeouts = nullptr;  // Those to the current hop, if they fail slowly.
   const auto badness = [&](const outcome::Connection& calls) {
     const bool is_too_quick =
-        timeouts != nullptr && mean_failure_ms(calls) < mean_failure_ms(*timeouts) / 4;
+        timeouts != nullptr && calls.mean_failure_ms() < timeouts->mean_failure_ms() / 4;
     const bool is_slow_lock = timeouts != nullptr &&
                               load.system.find(calls.callee)->contract.offer.is_lock() &&
                               calls.waited_ms() > timeouts->failure_ms / 2;
@@ -36,7 +29,7 @@ const world::Group& slowest_hop(const LoadResult& load, const world::Group& star
         worst = &calls;
     if (worst == nullptr) return *hop;
     least = {0, badness(*worst).second / 2};
-    timeouts = long_ms > 0 && mean_failure_ms(*worst) > 2 * long_ms ? worst : nullptr;
+    timeouts = long_ms > 0 && worst->mean_failure_ms() > 2 * long_ms ? worst : nullptr;
     visited.insert(worst->callee);
     hop = load.system.find(worst->callee);
   }

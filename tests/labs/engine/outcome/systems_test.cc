@@ -239,6 +239,44 @@ TEST(Outcome, AnOverloadIsNamedBeforeTheBreakerThatItOpens) {
   EXPECT_TRUE(said(run).ends_with("The breaker from api to stock is open.")) << "it is idle now";
 }
 
+TEST(Outcome, AFullBulkheadIsNamedAndNotTheIdleCalleeBehindIt) {
+  SystemRun run(
+      users_of_api("rate = 220") +
+      group("api", "service", 1,
+            "on.view = [\"rates.quote\"]\nsettings = { workers = 500, to.rates = { "
+            "use_bulkhead = true, bulkhead = { calls = 2, wait = \"1s\" } } }") +
+      group("rates", "service", 1, "on.quote = [\"wait 20ms\"]\nsettings = { workers = 200 }"));
+  run.run_for(8s);
+  EXPECT_TRUE(said(run).ends_with("Calls from api to rates wait for a bulkhead slot."))
+      << said(run);
+  run.apply("crash rates");
+  run.run_for(8s);
+  EXPECT_FALSE(said(run).contains("wait for")) << said(run);
+}
+
+TEST(Outcome, ALockIsNamedAndNotTheCallThatItDelays) {
+  SystemRun run(
+      users_of_api("rate = 40, keys = { count = 1000, skew = 0, hot = \"k1\", hot_share = 0.3 }") +
+      group("api", "service", 1,
+            "on.pay = [\"locks.acquire {key}\", \"bank.charge\"]\nsettings = { workers = 100 }") +
+      group("bank", "service", 1, "on.charge = [\"wait 100ms\"]\nsettings = { workers = 200 }") +
+      group("locks", "coordination", 3));
+  run.run_for(20s);
+  EXPECT_TRUE(said(run).ends_with("Calls from api to locks use up the time.")) << said(run);
+}
+
+TEST(Outcome, AFailingCalleeIsNamedAndNotASlowCallBeforeIt) {
+  SystemRun run(
+      users_of_api("rate = 50") +
+      group("api", "service", 1,
+            "on.pay = [\"fraud.check\", \"bank.charge\"]\nsettings = { workers = 100 }") +
+      group("fraud", "service", 1, "on.check = [\"wait 300ms\"]\nsettings = { workers = 100 }") +
+      group("bank", "service", 1, "on.charge = [\"wait 20ms\"]\nsettings = { errors = 0.3 }"));
+  run.run_for(8s);
+  EXPECT_TRUE(said(run).contains("ank")) << said(run);
+  EXPECT_FALSE(said(run).contains("fraud")) << said(run);
+}
+
 TEST(Outcome, WaitingForTheFirstElectionIsNotAFailure) {
   SystemRun run(group("users", "users", 1, "to = [\"db\"]\nsettings = { rate = 100 }") +
                 group("db", "raft", 3));
