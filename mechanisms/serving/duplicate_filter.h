@@ -1,5 +1,8 @@
 // Drops requests that the network duplicated, as TCP would. Without this, a request could be
 // rejected while its duplicate is executed, and the caller would wrongly believe that it failed.
+//
+// It remembers only the latest requests. An older one may be a copy, so it is dropped as if the network had lost
+// it. The anti-replay window of IPsec does the same (RFC 4303, section 3.4.3).
 #pragma once
 #include <algorithm>
 #include <utility>
@@ -11,38 +14,49 @@ namespace serving {
 
 class DuplicateFilter {
  public:
-  // Returns whether this request was seen recently from that node, and remembers it.
+  // Returns whether this request may have come from that node before, and remembers it.
   bool is_duplicate(core::NodeId from, std::uint64_t number) {
-    std::uint64_t& highest = highest_of(from);
-    // A caller counts upward, so only a copy, a late request or a restart needs a search.
-    if (number <= highest) {
-      if (std::ranges::count(recent_, Entry{from, number}) > 0) return true;
-      highest = 0;
-      for (const auto& [sender, seen] : recent_)
-        if (sender == from) highest = std::max(highest, seen);
-    }
-    highest = std::max(highest, number);
-    if (recent_.size() < kMax) recent_.emplace_back();
-    recent_[count_++ % kMax] = {from, number};
+    const Entry request{from, number};
+    Sequence& sequence = sequence_of(request);
+    // Only a copy or a late request needs a search.
+    if (number <= sequence.highest &&
+        (number <= sequence.forgotten || std::ranges::contains(recent_, request)))
+      return true;
+    sequence.highest = std::max(sequence.highest, number);
+    remember(request);
     return false;
   }
   friend bool operator==(const DuplicateFilter&, const DuplicateFilter&) = default;
 
  private:
   using Entry = std::pair<core::NodeId, std::uint64_t>;
-  // Duplicates arrive soon, or after the original is long forgotten.
   static constexpr std::size_t kMax = 1024;
 
-  std::uint64_t& highest_of(core::NodeId sender) {
-    auto entry = std::lower_bound(highest_.begin(), highest_.end(), Entry{sender, 0});
-    if (entry == highest_.end() || entry->first != sender)
-      entry = highest_.insert(entry, {sender, 0});
-    return entry->second;
+  // A caller counts upward. After a restart, and for another connection, it begins far from there.
+  struct Sequence {
+    Entry name{};  // The sender, and the upper half of its numbers.
+    std::uint64_t highest = 0;
+    std::uint64_t forgotten = 0;  // The highest number that has left the ring.
+    friend bool operator==(const Sequence&, const Sequence&) = default;
+  };
+
+  Sequence& sequence_of(const Entry& request) {
+    const Entry name{request.first, request.second >> 32};
+    const auto found = std::ranges::lower_bound(sequences_, name, {}, &Sequence::name);
+    return found != sequences_.end() && found->name == name ? *found
+                                                            : *sequences_.insert(found, {name});
   }
 
-  std::vector<Entry> recent_;   // A ring.
-  std::vector<Entry> highest_;  // By sender, sorted: none of its recent numbers is higher.
-  std::size_t count_ = 0;
+  void remember(const Entry& request) {
+    if (recent_.size() < kMax) return recent_.push_back(request);
+    const Entry oldest = std::exchange(recent_[replaced_++ % kMax], request);
+    std::uint64_t& forgotten = sequence_of(oldest).forgotten;
+    forgotten = std::max(forgotten, oldest.second);
+  }
+
+  std::vector<Entry> recent_;        // A ring.
+  std::vector<Sequence> sequences_;  // Sorted by name.
+  std::size_t replaced_ = 0;
 };
 
 }  // namespace serving

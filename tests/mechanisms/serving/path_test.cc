@@ -65,6 +65,26 @@ TEST(Service, DoesNotMistakeANetworkDuplicateForANewRequest) {
   EXPECT_EQ(world.scripted(kUsers).heard[2].status, Status::absent);
 }
 
+TEST(DuplicateFilter, DropsACopyHoweverLateItComes) {
+  serving::DuplicateFilter filter;
+  for (std::uint64_t number = 1; number <= 5000; ++number)
+    ASSERT_FALSE(filter.is_duplicate(kUsers, number));
+  for (std::uint64_t number = 1; number <= 5000; ++number)
+    ASSERT_TRUE(filter.is_duplicate(kUsers, number)) << number;
+}
+
+TEST(DuplicateFilter, PassesOvertakenRequestsQuietCallersAndRestartedOnes) {
+  constexpr std::uint64_t kStart = 7ull << 40, kAfterRestart = 3ull << 40;
+  serving::DuplicateFilter filter;
+  EXPECT_FALSE(filter.is_duplicate(kService, kStart));
+  for (std::uint64_t number = kStart; number < kStart + 10'000; number += 2)
+    ASSERT_FALSE(filter.is_duplicate(kUsers, number));
+  EXPECT_FALSE(filter.is_duplicate(kUsers, kStart + 9001));
+  EXPECT_FALSE(filter.is_duplicate(kService, kStart + 1));
+  EXPECT_FALSE(filter.is_duplicate(kUsers, kAfterRestart));
+  EXPECT_TRUE(filter.is_duplicate(kUsers, kStart));
+}
+
 TEST(Service, SkipsExpiredRequestsUnlessConfiguredOtherwise) {
   for (const bool drop : {true, false}) {
     World world;
