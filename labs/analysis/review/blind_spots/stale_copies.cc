@@ -208,8 +208,8 @@ std::optional<BlindSpot> gap_in_session(const world::System& system, const DataU
     return spot_at(
         read, "may read from a node of " + wording::group(read.store->name) + " that lags", advice);
   const std::string reason = old_leader_answers(system, *read.store);
-  // A user's own node learns of a new leader before it writes there. That of a service may forget it.
-  if (reason.empty() || is_users(*read.service)) return std::nullopt;
+  // A caller that has used the new leader may forget it after a timeout, and go back to the old one.
+  if (reason.empty()) return std::nullopt;
   return BlindSpot{read.store->name, reason, advice};
 }
 
