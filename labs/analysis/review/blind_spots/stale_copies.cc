@@ -340,8 +340,10 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     const world::Group* const cache =
         read.action.via.empty() ? read.service : system.find(read.action.via);
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
-        is_users(*cache) || !has_caches({.groups = {*cache}}))
+        !has_caches({.groups = {*cache}}))
       continue;
+    // Users drop their copy of what they write. But a slow answer may fill it after they have seen a newer one.
+    if (is_users(*cache) && required == Consistency::read_your_writes) continue;
     // The store has a write before the cache does, which a read that goes there can tell.
     const auto bypasses_it = [&](const DataUse& use) {
       return (use.writes() || (use.shapes_answer && required != Consistency::read_your_writes)) &&
