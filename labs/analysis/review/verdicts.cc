@@ -528,9 +528,10 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
       timeout && design.requirements.consistency != Consistency::eventual)
     doubts.push_back(*timeout);
   for (const auto find :
-       {loss_before_read, stale_cache, gap_in_isolation, diverging_view, copy_of_stale_read,
-        late_overwrite, late_attempt, late_write_before_check, moved_key, fallback_around_read,
-        visible_overwrite, visible_refusal, diverging_polled_view, copy_of_discarded_write})
+       {loss_before_read, loss_after_read, stale_cache, gap_in_isolation, diverging_view,
+        copy_of_stale_read, late_overwrite, late_attempt, late_write_before_check, moved_key,
+        fallback_around_read, visible_overwrite, visible_refusal, diverging_polled_view,
+        copy_of_discarded_write})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;

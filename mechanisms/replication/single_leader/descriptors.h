@@ -62,6 +62,7 @@ inline constexpr core::Descriptor kMonitor{
     .purpose = core::NodeCategory::coordination,
     .usual_role = "follower",
     .main_settings = {"interval", "threshold", "quorum", "lease"},
+    .data = {.read_quorum = "quorum"},
     .remedies = kMonitorRemedies,
 };
 

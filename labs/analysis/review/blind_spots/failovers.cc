@@ -66,6 +66,21 @@ const core::Guarantee* promise_of_companion(const world::System& system, const w
   return nullptr;
 }
 
+// The companion compares the logs of only so many replicas before it promotes one.
+std::optional<BlindSpot> overlooked_replica(const world::Group& store,
+                                            const world::Group& companion) {
+  const std::string setting(companion.kind->descriptor.data.read_quorum);
+  const double replicas = store.copies() - 1;
+  if (setting.empty() || std::max(number_of(companion, setting), 1.0) >= replicas)
+    return std::nullopt;
+  return BlindSpot{store.name,
+                   "a replica of " + wording::group(store.name) +
+                       " may show a write that is not yet confirmed, and " +
+                       wording::group(companion.name) + " may then promote one that lacks it",
+                   "Raise " + wording::group(companion.name + "." + setting) + " to " +
+                       core::text(replicas) + "."};
+}
+
 // In a subscription, or in a store that has no failovers.
 std::optional<BlindSpot> loss_outside_failovers(const world::System& system, const DataUses& uses,
                                                 const DataUse& use) {
@@ -176,6 +191,29 @@ std::optional<BlindSpot> loss_before_read(const world::System& system, Consisten
     if (!loss && must_arrive) loss = loss_in_failover(system, write.path.back());
     if (!loss && write.is_sent_as_message()) loss = loss_of_original(system, uses, write);
     if (loss) return loss;
+  }
+  return std::nullopt;
+}
+
+std::optional<BlindSpot> loss_after_read(const world::System& system, Consistency required) {
+  if (required != Consistency::monotonic_reads && required != Consistency::causal)
+    return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& read : uses) {
+    const auto changes_it = [&](const DataUse& write) {
+      return write.writes() && write.meets(read);
+    };
+    if (!read.reads() || !fails_over(read.store) || std::ranges::none_of(uses, changes_it) ||
+        has_any_setting(*read.service, *read.store,
+                        read.store->kind->descriptor.consistency.leader_reads))
+      continue;
+    if (const core::Guarantee* const promise =
+            promise_of_companion(system, *read.store, core::Property::durable);
+        promise != nullptr && promise->holds)
+      continue;
+    for (const world::Group& companion : system.groups)
+      if (is_watched_by(*read.store, companion))
+        if (auto spot = overlooked_replica(*read.store, companion)) return spot;
   }
   return std::nullopt;
 }

@@ -29,6 +29,8 @@ std::optional<BlindSpot> copy_of_discarded_write(const world::System& system, Co
 // A session that has written or seen a value may not lose it. Copies that only have to converge may,
 // unless a message has taken that value elsewhere.
 std::optional<BlindSpot> loss_before_read(const world::System& system, Consistency required);
+// Nor may a failover take back what a replica has shown, even if that write was never confirmed.
+std::optional<BlindSpot> loss_after_read(const world::System& system, Consistency required);
 // Each store and broker that confirms anything must promise to keep it.
 std::optional<BlindSpot> loss_of_any_write(const world::System& system, Outage outage);
 

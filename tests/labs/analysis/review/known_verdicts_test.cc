@@ -505,6 +505,7 @@ const KnownDesign kKnownDesigns[] = {
     {"transaction-replaces-the-result", "", ""},
     {"counter-mirrored-by-two-steps", "", "give the same answer without faults"},
     {"users-return-to-the-old-primary", "", "the old primary of `db` still answers"},
+    {"replica-shows-an-unconfirmed-write", "", "Raise `mon.quorum` to 2"},
     {"own-cache-is-filled-late", "", "`users` keeps an old"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
