@@ -6,6 +6,7 @@
 #include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/blind_spots/isolation.h"
+#include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
@@ -534,6 +535,9 @@ std::vector<BlindSpot> doubts_about_consistency(const Design& design) {
         copy_of_discarded_write})
     if (const auto spot = find(design.system, *design.requirements.consistency))
       doubts.push_back(*spot);
+  if (const auto spot = write_behind_slow_clock(design.system, design.assumptions.clock_error);
+      spot && design.requirements.consistency == Consistency::read_your_writes)
+    doubts.push_back(*spot);
   if (design.requirements.consistency < Consistency::linearizable) return doubts;
   if (const auto split = split_commit(design.system)) doubts.push_back(*split);
   for (const std::string& reason : doubts_about_linearizability(design.system))

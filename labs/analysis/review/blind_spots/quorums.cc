@@ -118,6 +118,28 @@ bool asks_all_copies(const world::System& system, const DataUse& read) {
   return static_cast<double>(count_in(system, read.path.back(), copies)) >= read.store->copies();
 }
 
+std::optional<BlindSpot> write_behind_slow_clock(const world::System& system,
+                                                 core::Duration clock_error) {
+  // An answer and the next request lie between two writes of a user, and two clocks differ by twice the error.
+  if (system.link.delay >= clock_error) return std::nullopt;
+  const DataUses uses = trace_data(system);
+  for (const DataUse& write : uses) {
+    if (!write.writes() || write.is_volatile() || !write.can_change() ||
+        write.timing != DataUse::Timing::awaited || write.store->shard_size() == 1)
+      continue;
+    const std::string_view siblings = write.store->kind->descriptor.consistency.siblings;
+    const auto reads_it = [&](const DataUse& read) { return read.reads() && read.meets(write); };
+    if (!write.store->kind->descriptor.data.read_quorum.empty() &&
+        !has_any_setting(*write.store, siblings) && std::ranges::any_of(uses, reads_it))
+      return BlindSpot{write.store->name,
+                       wording::group(write.store->name) +
+                           " orders writes by its clocks, so the second of two quick writes may "
+                           "lose to the first",
+                       "Give it " + wording::group(std::string(siblings)) + "."};
+  }
+  return std::nullopt;
+}
+
 std::optional<BlindSpot> loss_of_write_quorum(const world::System& system,
                                               const Requirements::Survival& required) {
   if (required.disaster == Disaster::restart) return std::nullopt;

@@ -16,4 +16,8 @@ bool asks_all_copies(const world::System& system, const DataUse& read);
 std::optional<BlindSpot> loss_of_write_quorum(const world::System& system,
                                               const Requirements::Survival& required);
 
+// Quorums that overlap are no help if the newer write has the older timestamp.
+std::optional<BlindSpot> write_behind_slow_clock(const world::System& system,
+                                                 core::Duration clock_error);
+
 }  // namespace review

@@ -507,6 +507,7 @@ const KnownDesign kKnownDesigns[] = {
     {"users-return-to-the-old-primary", "", "the old primary of `db` still answers"},
     {"replica-shows-an-unconfirmed-write", "", "Raise `mon.quorum` to 2"},
     {"own-cache-is-filled-late", "", "`users` keeps an old"},
+    {"quick-writes-meet-two-clocks", "", "the second of two quick writes"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
