@@ -258,6 +258,8 @@ std::string doubt_about_survival(Examination& examination, const std::vector<Fau
                         : types.back() == FaultType::restart ? Outage::of_one_node
                                                              : Outage::any;
   std::optional<BlindSpot> loss = loss_of_any_write(design.system, outage);
+  if (!loss && outage == Outage::restart)
+    loss = loss_in_quick_failover(design, examination.baseline());
   if (!loss) loss = loss_of_write_quorum(design.system, *design.requirements.survival);
   return loss ? loss->clause + ". " + loss->advice
               : doubt_about_brokers(design, examination.usual());

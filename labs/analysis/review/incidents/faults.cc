@@ -460,7 +460,7 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
 void inject(Experiment& experiment, const Fault& fault) {
   experiment.give(fault.command);
   if (fault.type != FaultType::restart) return;
-  experiment.run_for(1s);
+  experiment.run_for(kRestartTime);
   experiment.give(fault.repair);
 }
 

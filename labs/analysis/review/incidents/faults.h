@@ -5,6 +5,8 @@
 
 namespace review {
 
+inline constexpr core::Duration kRestartTime = std::chrono::seconds(1);
+
 // Enough for health checks with the usual settings.
 inline constexpr core::Duration kDetectionTime = std::chrono::seconds(8);
 

@@ -1,6 +1,7 @@
 #include "labs/analysis/review/incidents/lost_writes.h"
 
 #include "labs/analysis/check/durability.h"
+#include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/histories/ledger.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/data_uses.h"
@@ -261,6 +262,24 @@ WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline
   const WriteLoss in_turn = strike_and_read_back(experiment, baseline, second, impact,
                                                  baseline.patience + longest_patience(system));
   return in_turn.lost > 0 ? in_turn : together;
+}
+
+std::optional<BlindSpot> loss_in_quick_failover(const Design& design, const Baseline& baseline) {
+  // The moment of the fault changes the reaction by at most one cycle of probes.
+  const core::Duration quick = kRestartTime + longest_cycle(design.system);
+  std::set<const world::Group*> tried;
+  for (const DataUse& use : trace_data(design.system)) {
+    if (use.store == nullptr || (!use.writes() && use.function != core::Function::send)) continue;
+    std::optional<BlindSpot> loss =
+        loss_in_failover(design.system, use.path.back(), Outage::of_one_node);
+    if (!loss || !tried.insert(use.store).second) continue;
+    const core::Duration reaction =
+        reaction_time(*baseline.warm, nodes_of(baseline.warm->system(), use.store->name));
+    if (reaction == 0s || reaction >= quick) continue;
+    loss->clause = "a restart may last long enough for a failover, and " + loss->clause;
+    return loss;
+  }
+  return std::nullopt;
 }
 
 }  // namespace review

@@ -2,6 +2,7 @@
 // at the fault: later writes would cover the loss up. A machine's last messages often die with it, so a
 // victim is cut off from its peers 200 ms before it crashes.
 #pragma once
+#include "labs/analysis/review/blind_spots/blind_spots.h"
 #include "labs/analysis/review/incidents/faults.h"
 
 namespace review {
@@ -19,5 +20,8 @@ bool endangers_data(const world::System& system, const Fault& fault);
 // If the users did not recover from the fault, it is repaired before the keys are read.
 WriteLoss count_lost_writes(Runner& runner, const Design& design, const Baseline& baseline,
                             const Fault& fault, const Impact& impact);
+// A restart that the trials have survived may last just long enough for a failover at another moment. This is
+// the first store or broker that may lose a write in that case.
+std::optional<BlindSpot> loss_in_quick_failover(const Design& design, const Baseline& baseline);
 
 }  // namespace review
