@@ -48,9 +48,9 @@ struct RangeSettings {
       core::Setting{
           "rebalance_leaders", "0", "1h", "",
           "How often nodes that lead more ranges than others transfer some leaderships; 0: never."},
-      core::Setting{
+      core::as_deferral(core::Setting{
           "rebalance", "0", "1h", "",
-          "How often nodes exchange range reports, and split, merge and move ranges; 0: never."},
+          "How often nodes exchange range reports, and split, merge and move ranges; 0: never."}),
       core::Setting{"split_load", "0", "1000000", "/s",
                     "A range with a higher request rate is split so that each half gets half the "
                     "load; 0: never."},

@@ -147,17 +147,20 @@ std::string take_branches(const Branches& branches, world::System& system) {
 }
 
 std::string hasten_deferred_work(world::System& system) {
+  constexpr core::Duration kSoon = std::chrono::seconds(1);
   std::vector<std::string> names;
   for (const OwnSetting& setting : own_settings(system, core::LateEffect::deferral)) {
-    if (setting.time() <= std::max<core::Duration>(setting.default_time(), std::chrono::seconds(1)))
-      continue;
+    if (setting.time() <= std::max(setting.default_time(), kSoon)) continue;
+    // A default of 0 means that the work is never done.
+    const core::Duration sooner =
+        setting.default_time() > core::Duration{} ? setting.default_time() : kSoon;
     change_settings(system.groups[setting.group - system.groups.data()],
-                    {{setting.name, setting.declared->initial}});
+                    {{setting.name, core::text(sooner)}});
     names.push_back(wording::group(setting.full_name()));
   }
   if (names.empty()) return "";
   return "But short runs miss the work that is put off by " + strings::join_list(names) +
-         ". If that is done sooner, this is no longer met. Use the default to see why.";
+         ". If that is done sooner, this is no longer met. Shorten that time to see why.";
 }
 
 bool has_conflicting_settings(const Design& design, const world::System& system) try {

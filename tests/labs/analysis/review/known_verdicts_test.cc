@@ -506,6 +506,7 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-mirrored-by-two-steps", "", "give the same answer without faults"},
     {"users-return-to-the-old-primary", "", "the old primary of `db` still answers"},
     {"replica-shows-an-unconfirmed-write", "", "Raise `mon.quorum` to 2"},
+    {"ranges-merge-before-the-peak", "", "put off by `db.rebalance`"},
     {"restart-sometimes-fails-over", "", "may last long enough for a failover"},
     {"own-cache-is-filled-late", "", "`users` keeps an old"},
     {"quick-writes-meet-two-clocks", "", "the second of two quick writes"},
