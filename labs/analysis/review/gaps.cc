@@ -18,6 +18,7 @@
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/rare_failures.h"
 #include "labs/analysis/review/trials/rare_harm.h"
+#include "labs/analysis/review/trials/wear.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -265,6 +266,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (topic == Topic::load) return gap_in_periodic_failures(examination.usual());
   if (topic == Topic::latency) {
     std::string gap = gap_in_writes(design, load);
+    if (gap.empty()) gap = gap_in_moving_shards(load);
     if (gap.empty()) gap = gap_in_expiry(design, examination.usual());
     return gap.empty() ? gap_in_stampedes(load.slow_expiry ? load : examination.usual()) : gap;
   }

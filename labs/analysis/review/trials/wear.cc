@@ -179,6 +179,26 @@ std::string gap_in_splits(const world::System& system) {
   return "";
 }
 
+std::string gap_in_moving_shards(const LoadResult& load) {
+  const core::Locations locations = locate_nodes(load.system);
+  for (const DataUse& write : trace_data(load.system)) {
+    if (!write.writes() || write.is_volatile() || !write.has_new_keys()) continue;
+    const std::string size = size_that_splits(load.system, *write.store);
+    if (size.empty()) continue;
+    std::map<core::Region, std::uint64_t> answers;
+    for (const core::NodeId node : nodes_of(load.system, write.store->name))
+      answers[locations.of(node).region] += load.outcome.nodes.at(node - 1).answered;
+    for (const auto& [region, count] : answers)
+      if (count == 0 && answers.size() > 1)
+        return "But " + wording::group(write.store->name) +
+               " splits its shards as it grows, and one may then move to " +
+               std::string(core::title_of(region)) +
+               ", where no request went in these runs. Begin with more shards, or set " +
+               wording::group(size) + " to 0.";
+  }
+  return "";
+}
+
 std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& actions,
                                    core::Duration length) {
   const world::System system = system_under_load(design, design.requirements.load);

@@ -51,5 +51,7 @@ std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& act
                                    core::Duration length);
 // In a store with a routing table, a transaction works only as long as its keys share a shard.
 std::string gap_in_splits(const world::System& system);
+// Empty unless a growing store has a region that serves nothing until a split gives it a shard.
+std::string gap_in_moving_shards(const LoadResult& load);
 
 }  // namespace review
