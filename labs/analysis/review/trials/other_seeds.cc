@@ -80,6 +80,13 @@ std::set<Topic> topics_missed_for_good(Experiment& experiment, const Design& des
   return topics;
 }
 
+// An uneven share matters most to a node that has little headroom.
+double events_for_other_seeds(const Design& design, const LoadPoint& point) {
+  const double soak = design.assumptions.soak_events * 1e6;
+  if (point.utilization > kQueuesUp) return 2 * soak;
+  return point.rate > kCostlyPeak ? 0 : soak / 3;
+}
+
 using GroupPairs = std::set<std::pair<std::string, std::string>>;
 
 // Only those in which one group watches the other, so that one failover has to wait for the other.
@@ -114,7 +121,7 @@ std::vector<OtherSeed> try_other_seeds(Runner& runner, const Design& design,
   const world::System system = aged_system(design, rate);
   std::set<Seat> tried =
       seats_of_leaders(Experiment(runner, system, design.assumptions.seed).world());
-  double events_left = rate > kCostlyPeak ? 0 : design.assumptions.soak_events * 1e6 / 3;
+  double events_left = events_for_other_seeds(design, trial.point);
   std::size_t seats_left = tried.empty() ? 0 : kMaxNewSeats;
   std::vector<OtherSeed> others;
   for_other_seeds(
