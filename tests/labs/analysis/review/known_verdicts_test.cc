@@ -511,7 +511,7 @@ const KnownDesign kKnownDesigns[] = {
     {"own-cache-is-filled-late", "", "`users` keeps an old"},
     {"quick-writes-meet-two-clocks", "", "the second of two quick writes"},
     {"split-moves-a-shard-abroad", "", "may then move to Ireland"},
-    {"connections-land-unevenly", "", "may land on other nodes"},
+    {"twelve-connections-at-a-high-rate", "", "may land on other nodes"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
