@@ -14,15 +14,13 @@ struct KeyOperation {
   Function function{};
   std::string key = "{key}", value = "{value}";
   std::optional<std::string> expected{}, required{};
+  bool is_summed = false;  // By a later `require`.
 };
 
 // `require` is about the sum of all gets before it, so it bounds a key only if there is just one.
 void note_requirement(std::vector<KeyOperation>& earlier, const std::string& least) {
-  const auto is_get = [](const KeyOperation& operation) {
-    return operation.function == Function::get && !operation.expected;
-  };
-  if (std::ranges::count_if(earlier, is_get) == 1)
-    std::ranges::find_if(earlier, is_get)->required = least;
+  if (std::ranges::count_if(earlier, &KeyOperation::is_summed) == 1)
+    std::ranges::find_if(earlier, &KeyOperation::is_summed)->required = least;
 }
 
 std::vector<KeyOperation> statements_in(const std::vector<std::string>& words) {
@@ -34,6 +32,7 @@ std::vector<KeyOperation> statements_in(const std::vector<std::string>& words) {
     if (access.does == Op::require) note_requirement(operations, words[i + 1]);
     if (access.is_application_step()) continue;
     KeyOperation& operation = operations.emplace_back(KeyOperation{Function::get, words[++i]});
+    operation.is_summed = access.does == Op::get;
     if (access.scans()) operation.function = Function::scan;
     if (access.does == Op::between) operation.key.clear();
     if (i + 1 == words.size()) continue;

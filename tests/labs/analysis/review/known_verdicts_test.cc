@@ -512,6 +512,7 @@ const KnownDesign kKnownDesigns[] = {
     {"quick-writes-meet-two-clocks", "", "the second of two quick writes"},
     {"split-moves-a-shard-abroad", "", "may then move to Ireland"},
     {"twelve-connections-at-a-high-rate", "", "may land on other nodes"},
+    {"list-passes-for-a-get", "", "changes `k1` without any check"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
