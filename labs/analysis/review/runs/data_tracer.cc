@@ -167,7 +167,8 @@ class DataTracer {
     std::optional<std::size_t> value_source{};  // The read that the received value comes from.
     std::vector<std::size_t> other_value_sources{};
     DataUses locks{};
-    bool is_of_feed = false;  // It has come through a change feed.
+    bool is_of_feed = false;   // It has come through a change feed.
+    bool is_in_timer = false;  // In its own handler, and not in one that it calls.
 
     std::string resolve(const std::string& text) const {
       constexpr std::size_t kLongest = 1000;  // Each call could double it.
@@ -177,9 +178,8 @@ class DataTracer {
       bindings[static_cast<std::size_t>(Placeholder::value)] = value.substr(0, kLongest);
       bindings[static_cast<std::size_t>(Placeholder::result)] = result;
       if (is_of_feed) bindings[static_cast<std::size_t>(Placeholder::id)] = kIdOfChange;
-      if (locks.empty()) bindings[static_cast<std::size_t>(Placeholder::token)] = "0";
-      if (timing != Timing::timer || service != origin || is_sent_as_message())
-        bindings[static_cast<std::size_t>(Placeholder::tick)] = "0";
+      if (locks.empty()) bindings[static_cast<std::size_t>(Placeholder::token)].clear();
+      if (!is_in_timer) bindings[static_cast<std::size_t>(Placeholder::tick)].clear();
       // A message does not say who has caused it, and a timer has no user.
       if (timing != Timing::awaited)
         for (const Placeholder sender : {Placeholder::user, Placeholder::tenant})
@@ -250,7 +250,9 @@ class DataTracer {
     flow.timing = DataUse::Timing::timer;
     flow.period = handlers::parse_trigger(visit.request)->period;
     flow.rate = visit.offered_rate * static_cast<double>(origin.count);
-    flow.key = flow.value = visit.request;
+    flow.key = visit.request;
+    // Its value is the number of its node, just as `{tenant}` is for a user.
+    flow.value = origin.count == 1 ? std::to_string(flow.first_tenant) : "{tenant}";
     return flow;
   }
 
@@ -277,6 +279,7 @@ class DataTracer {
     if (--visits_left_ < 0) return flow;
     flow.service = &system_.groups[visit.group];
     flow.step = {flow.service->name, visit.request};
+    flow.is_in_timer = flow.timing == DataUse::Timing::timer && flow.path.empty();
     flow.shard_key = flow.action.scatters ? "" : flow.key;
     if (flow.service->kind->descriptor.routes_to_cells) flow.cell_key = flow.key;
     flow.action = {};

@@ -513,6 +513,9 @@ const KnownDesign kKnownDesigns[] = {
     {"split-moves-a-shard-abroad", "", "may then move to Ireland"},
     {"twelve-connections-at-a-high-rate", "", "may land on other nodes"},
     {"list-passes-for-a-get", "", "changes `k1` without any check"},
+    {"timer-value-is-its-node", "", "`cron` can refill `{key}`"},
+    {"timer-overwrites-a-document", "", "whatever a user has saved there"},
+    {"tick-is-empty-in-a-callee", "", "`inv` can refill `k0`"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
