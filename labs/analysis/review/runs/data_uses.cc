@@ -32,6 +32,12 @@ bool can_stand_for(std::string_view sign, std::string_view number) {
   return !number.empty() && (sign.starts_with('#') || (sign.starts_with(kSender) && number != "0"));
 }
 
+// A counter can go below zero.
+bool is_minus_sign(const std::string& outline, std::size_t at) {
+  return outline[at] == '-' &&
+         outline.find_first_of(std::string(kSender) + "*#0123456789", at) == at + 1;
+}
+
 }  // namespace
 
 bool can_be_same_key(const std::string& pattern, const std::string& other) {
@@ -42,6 +48,8 @@ bool can_be_same_key(const std::string& pattern, const std::string& other) {
   };
   for (std::size_t i = 0, j = 0; a[i] != '*' && b[j] != '*';) {
     if (i == a.size() || j == b.size()) return i == a.size() && j == b.size();
+    if (a[i] == '#' && is_minus_sign(b, j) && b[++j] == '*') break;
+    if (b[j] == '#' && is_minus_sign(a, i) && a[++i] == '*') break;
     const std::string one = a.substr(i, end_of_number(a, i) - i),
                       another = b.substr(j, end_of_number(b, j) - j);
     if (can_stand_for(one, another) || can_stand_for(another, one))
