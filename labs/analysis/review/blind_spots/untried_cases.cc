@@ -4,6 +4,7 @@
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/runs/periods.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/world/groups/groups.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/versions.h"
 
@@ -44,12 +45,22 @@ bool has_digit_beside_number(const std::string& key) {
   return false;
 }
 
+// What a read has returned stands for any key anyway. The result of a counter or of a plain write does not.
+bool may_write_to_fallback(const DataUse& use) {
+  return use.writes() && use.may_have_fallback && !mentions(use.key, "{result}") &&
+         (mentions(use.key, kNewNumber) ||
+          (!use.is_in_transaction() && mentions(world::key_of(use.action), "{result}")));
+}
+
 // The runs have few keys, or so many that none is the beginning of another.
 std::optional<BlindSpot> ambiguous_key(const DataUses& uses) {
   for (const DataUse& use : uses) {
     if (use.has_effect() && use.writes() && has_parts_that_run_together(use.key))
       return spot_at(use, "can make the same " + wording::group(use.key) + " of different parts",
                      "Put a `:` between them.");
+    if (may_write_to_fallback(use))
+      return spot_at(use, "may take the value of an `or` for its key, and then writes to any key",
+                     "Remove that `or`.");
     for (const DataUse& other : uses) {
       if (has_digit_beside_number(use.key) && use.key != other.key && !other.searches() &&
           use.meets(other) && (use.writes() || other.writes()) && mentions(other.key, "{"))

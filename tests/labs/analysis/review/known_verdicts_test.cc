@@ -516,6 +516,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-value-is-its-node", "", "`cron` can refill `{key}`"},
     {"timer-overwrites-a-document", "", "whatever a user has saved there"},
     {"tick-is-empty-in-a-callee", "", "`inv` can refill `k0`"},
+    {"fallback-names-the-key", "", "the value of an `or` for its key"},
     {"counter-goes-below-zero", "", "`cron` can refill `seat-50`"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
