@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/blind_spots/failovers.h"
 #include "labs/analysis/review/proofs/bounds.h"
+#include "labs/analysis/review/proofs/lineage.h"
 #include "labs/analysis/review/proofs/totals.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
@@ -45,6 +46,22 @@ bool may_confuse_lookups(const AtomicStep& step) {
   return step.use.is_in_transaction() && sources > 1 && step.checks > 0 &&
          std::ranges::count_if(step.use.path, &Hop::is_of_handler) > 1 &&
          std::ranges::any_of(step.changes, is_looked_up);
+}
+
+// The same goes for amounts and conditions: two results would cancel out, or one would pass the other's check.
+bool may_confuse_results(const AtomicSteps& steps, const AtomicStep& step) {
+  const handlers::Action& action = step.use.action;
+  if (step.changes.empty() || !action.uses_result() ||
+      !(step.use.is_in_transaction() || action.compares_result()))
+    return false;
+  const auto gets_result = [text = format_action(action)](std::string_view placeholder,
+                                                          const std::string& passed) {
+    return mentions(text, placeholder) && mentions_any(passed, {"{result}", kNewNumber});
+  };
+  return std::ranges::any_of(steps, [&](const AtomicStep& call) {
+    return &call != &step && call.shared_hops(step) == call.use.path.size() &&
+           (gets_result("{key}", call.use.key) || gets_result("{value}", call.use.value));
+  });
 }
 
 // Users who call a store send the same few kinds of requests all the time, and a search meets them all.
@@ -110,6 +127,10 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
                    "has a transaction whose keys may come from several lookups, so it may check "
                    "one key and change another",
                    "Look them all up in that handler, or name the same key in both places.");
+  for (const AtomicStep& step : steps)
+    if (may_confuse_results(steps, step))
+      return spot_at(step.use, "uses both its own result and one of its caller, which may differ",
+                     "Read both in that handler.");
   for (const AtomicStep& step : steps)
     if (step.changes.size() > 1)
       if (auto split = split_commit(*step.use.store)) return split;

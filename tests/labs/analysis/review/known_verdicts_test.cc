@@ -518,6 +518,8 @@ const KnownDesign kKnownDesigns[] = {
     {"tick-is-empty-in-a-callee", "", "`inv` can refill `k0`"},
     {"fallback-names-the-key", "", "the value of an `or` for its key"},
     {"counter-goes-below-zero", "", "`cron` can refill `seat-50`"},
+    {"sum-of-two-results", "", "its own result and one of its caller"},
+    {"condition-tests-another-result", "", "its own result and one of its caller"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
