@@ -8,6 +8,7 @@
 #include "labs/analysis/review/blind_spots/isolation.h"
 #include "labs/analysis/review/blind_spots/quorums.h"
 #include "labs/analysis/review/blind_spots/stale_copies.h"
+#include "labs/analysis/review/blind_spots/text_in_numbers.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/budget.h"
 #include "labs/analysis/review/freshness.h"
@@ -580,6 +581,9 @@ Judgment judge(Examination& examination, Topic topic, const Judgment& before) {
     }
   if (result.verdict.status == Status::met) {
     add_doubt(result.verdict, gap_in_trials(examination, topic));
+    if (const auto spot = text_in_number(examination.design().system);
+        spot && result.verdict.status == Status::met)
+      add_doubt(result.verdict, {"But " + spot->clause + ". " + spot->advice});
     if (result.verdict.status == Status::met && topic == Topic::consistency)
       add_doubt(result.verdict, gap_between_answers(examination.runner(), examination.design()));
     result = judge_other_occasions(examination, topic, result);

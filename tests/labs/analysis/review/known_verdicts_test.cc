@@ -518,6 +518,8 @@ const KnownDesign kKnownDesigns[] = {
     {"tick-is-empty-in-a-callee", "", "`inv` can refill `k0`"},
     {"fallback-names-the-key", "", "the value of an `or` for its key"},
     {"counter-goes-below-zero", "", "`cron` can refill `seat-50`"},
+    {"count-meets-text", "", "cannot add to `period:50`"},
+    {"text-becomes-an-amount", "", "cannot add to `total`"},
     {"sum-of-two-results", "", "its own result and one of its caller"},
     {"condition-tests-another-result", "", "its own result and one of its caller"},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
