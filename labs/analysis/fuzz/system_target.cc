@@ -164,8 +164,9 @@ void aim_at_effects(Scenario& scenario, core::Rng& rng) {
   scenario.promises.clear();
   if (scenario.trial.checks_lags) return;
   const std::uint64_t seed = rng.next();
+  const world::System drawn = scenario.system;
   add_contention(scenario.system, seed);
-  vary_contention(scenario.system, rule, seed);
+  vary_contention(scenario.system, drawn, rule, seed);
 }
 
 }  // namespace

@@ -46,10 +46,18 @@ void add_contention(world::System& system, std::uint64_t seed) {
   }
 }
 
-void vary_contention(world::System& system, const world::Rule& rule, std::uint64_t seed) {
-  if (rule.is_per_key ? seed % 4 == 1 : seed % 4 != 3) return;
-  for (world::Group& users : system.groups)
-    apply_setting_list(users, controls_of(users).no_contention);
+void vary_contention(world::System& system, const world::System& drawn, const world::Rule& rule,
+                     std::uint64_t seed) {
+  const bool is_contended = rule.is_per_key ? seed % 4 == 1 : seed % 4 != 3;
+  const bool is_bound =
+      rule.type == world::Rule::Type::at_most || rule.type == world::Rule::Type::at_least;
+  for (world::Group& users : system.groups) {
+    if (!is_contended) apply_setting_list(users, controls_of(users).no_contention);
+    const std::string keys(controls_of(users).key_count);
+    if (const world::Group* const own = drawn.find(users.name);
+        is_bound && own != nullptr && number_of(users, keys) > number_of(*own, keys))
+      change_settings(users, {{keys, setting_of(*own, keys)}});
+  }
 }
 
 bool wait_for_quiet(TrialRun& run) {

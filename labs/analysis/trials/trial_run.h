@@ -21,8 +21,10 @@ class TrialRun {
 // Its users wait for each answer, meet on a few keys, and send each kind of request equally often.
 void add_contention(world::System& system, std::uint64_t seed);
 // Where requests share a key, one that failed without effect hides one that counted twice. A handler
-// may also treat some keys differently. So some seeds take the contention away again.
-void vary_contention(world::System& system, const world::Rule& rule, std::uint64_t seed);
+// may also treat some keys differently. So some seeds take the contention away again. A bound may rest on the
+// number of keys, as that of the seats sold does, so its users never get more keys than they were `drawn` with.
+void vary_contention(world::System& system, const world::System& drawn, const world::Rule& rule,
+                     std::uint64_t seed);
 
 // Once the users have stopped. Returns false if subscribers still have messages to process.
 bool wait_for_quiet(TrialRun& run);

@@ -95,7 +95,7 @@ Finding search_broken_rule(Runner& runner, const Design& design, const world::Ru
                    : contended_system(design, seed);
     system.judge = true;
     system.rules = {rule};
-    if (!is_crowded) check::vary_contention(system, rule, seed);
+    if (!is_crowded) check::vary_contention(system, design.system, rule, seed);
     return system;
   };
   const auto judge = [&](Experiment& experiment, const Episodes& episodes) {

@@ -522,6 +522,7 @@ const KnownDesign kKnownDesigns[] = {
     {"text-becomes-an-amount", "", "cannot add to `total`"},
     {"sum-of-two-results", "", "its own result and one of its caller"},
     {"condition-tests-another-result", "", "its own result and one of its caller"},
+    {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
