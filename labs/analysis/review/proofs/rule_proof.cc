@@ -101,6 +101,12 @@ std::optional<BlindSpot> gap_between_versions(const std::vector<const world::Sys
   return std::nullopt;
 }
 
+std::optional<BlindSpot> gap_in_argument(const AtomicSteps& steps, const world::Rule& rule) {
+  if (rule.type == world::Rule::Type::constant_sum) return gap_in_constant_sum(steps, rule);
+  if (rule.type == world::Rule::Type::exactly_once) return gap_in_exactly_once(steps, rule);
+  return gap_in_bound(steps, rule);
+}
+
 }  // namespace
 
 std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& versions,
@@ -128,15 +134,14 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
                    "one key and change another",
                    "Look them all up in that handler, or name the same key in both places.");
   for (const AtomicStep& step : steps)
+    if (step.changes.size() > 1)
+      if (auto split = split_commit(*step.use.store)) return split;
+  if (auto gap = gap_in_argument(steps, rule)) return gap;
+  for (const AtomicStep& step : steps)
     if (may_confuse_results(steps, step))
       return spot_at(step.use, "uses both its own result and one of its caller, which may differ",
                      "Read both in that handler.");
-  for (const AtomicStep& step : steps)
-    if (step.changes.size() > 1)
-      if (auto split = split_commit(*step.use.store)) return split;
-  if (rule.type == world::Rule::Type::constant_sum) return gap_in_constant_sum(steps, rule);
-  if (rule.type == world::Rule::Type::exactly_once) return gap_in_exactly_once(steps, rule);
-  return gap_in_bound(steps, rule);
+  return std::nullopt;
 }
 
 }  // namespace review
