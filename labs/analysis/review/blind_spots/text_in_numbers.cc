@@ -23,12 +23,12 @@ class TextSearch {
  public:
   explicit TextSearch(const DataUses& uses) : uses_(uses) {}
 
-  // A write that may leave text in the key of that use. Null if there is none.
+  // A write of a handler that may leave text in the key of that use. Null if there is none.
   const DataUse* in_key_of(const DataUse& use) {
     if (!visited_.insert(&use).second) return nullptr;
     for (const DataUse& write : uses_)
-      if (write.meets(use) && write.writes() && write.function != Function::add &&
-          write.function != Function::del &&
+      if (write.step.position > 0 && write.meets(use) && write.writes() &&
+          write.function != Function::add && write.function != Function::del &&
           (is_text(write.value) || in_result_of(write) != nullptr))
         return &write;
     return nullptr;
@@ -56,7 +56,7 @@ std::optional<BlindSpot> text_in_number(const world::System& system) {
     TextSearch search(lineage.uses());
     const DataUse* write = search.in_key_of(add);
     if (write == nullptr) write = search.in_result_of(add);
-    if (write != nullptr && write->step.position > 0)
+    if (write != nullptr)
       return spot_at(add,
                      "cannot add to " + name_of_key(add) + " once " +
                          describe_action(write->step, write->action) + " has written text",

@@ -1,6 +1,7 @@
 // Designs in which a step means more than it seems to. A proof that takes the step at its face value would pass
 // them, and no search is likely to object. So only the proofs run here.
 #include "labs/analysis/review/blind_spots/blind_spots.h"
+#include "labs/analysis/review/blind_spots/text_in_numbers.h"
 #include "labs/analysis/review/verdicts.h"
 #include "tests/labs/analysis/review/designs.h"
 
@@ -93,6 +94,21 @@ const Flaw kFlaws[] = {
      "db.txn add due:{key} -{result} put payout:{id} EUR{result}"}};
 INSTANTIATE_TEST_SUITE_P(Each, StepSemantics, testing::ValuesIn(kFlaws),
                          testing::PrintToStringParamName());
+
+TEST(TextInNumber, IsFoundAlthoughUsersWriteToThatStoreToo) {
+  const auto has_text = [](const std::string& value) {
+    const Design design = design_of(
+        "group = [{ name = 'editors', kind = 'users', to = ['db'] }, "
+        "{ name = 'users', kind = 'users', to = ['api'] }, "
+        "{ name = 'api', kind = 'service', on.like = 'db.add {key} 1' }, "
+        "{ name = 'cron', kind = 'service', on.every-6h = 'db.put k{tick} " +
+            value + "' }, { name = 'db', kind = 'database' }]",
+        {{"load", "10/s"}});
+    return text_in_number(design.system).has_value();
+  };
+  EXPECT_TRUE(has_text("closed"));
+  EXPECT_FALSE(has_text("0"));
+}
 
 }  // namespace
 }  // namespace review
