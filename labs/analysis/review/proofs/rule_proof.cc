@@ -139,7 +139,7 @@ std::optional<BlindSpot> gap_in_proof(const std::vector<const world::System*>& v
   if (auto gap = gap_in_argument(steps, rule)) return gap;
   for (const AtomicStep& step : steps)
     if (may_confuse_results(steps, step))
-      return spot_at(step.use, "uses both its own result and one of its caller, which may differ",
+      return spot_at(step.use, "uses both its own result and one from its caller, which may differ",
                      "Read both in that handler.");
   return std::nullopt;
 }

@@ -520,8 +520,8 @@ const KnownDesign kKnownDesigns[] = {
     {"counter-goes-below-zero", "", "`cron` can refill `seat-50`"},
     {"count-meets-text", "", "cannot add to `period:50`"},
     {"text-becomes-an-amount", "", "cannot add to `total`"},
-    {"sum-of-two-results", "", "its own result and one of its caller"},
-    {"condition-tests-another-result", "", "its own result and one of its caller"},
+    {"sum-of-two-results", "", "its own result and one from its caller"},
+    {"condition-tests-another-result", "", "its own result and one from its caller"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
