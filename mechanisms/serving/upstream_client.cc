@@ -348,7 +348,11 @@ void UpstreamClient::start_attempt(Step& step, Calls::Entry* it) {
   }
   core::Duration patience = settings_.timeout;
   if (call.until) patience = std::min(patience, *call.until - step.now);
-  const std::uint64_t id = next_id();
+  const bool must_connect = !uses_library() && settings_.connect.is_on() &&
+                            !keepalive_.acquire(settings_.connect, step.now, target);
+  // Attempts on open connections overtake those that wait for one. So each sort gets its own sequence of IDs,
+  // or the target would take the late ones for copies (duplicate_filter.h).
+  const std::uint64_t id = next_id() ^ (std::uint64_t{must_connect} << (kNumberShift - 1));
   call.request.id = id;
   call.request.attempt = call.made++;
   call.request.patience = settings_.pass_deadline ? patience : core::Duration{};
@@ -357,7 +361,8 @@ void UpstreamClient::start_attempt(Step& step, Calls::Entry* it) {
   if (!one.picked) ++open_attempts_[target];
   step.set_timer(UpstreamTimer::attempt, id, patience);
   if (uses_library()) step.send(target, to_library_call(call.request, patience));
-  else send_attempt(step, id, call.request, target);
+  else if (must_connect) connect(step, id, target);
+  else step.send(target, call.request);
   // Hedge only requests that are safe to run twice.
   if (call.made == 1 && call.over == core::kNobody && only_reads(call.request))
     if (const auto after = hedging_.on_request(step.now))

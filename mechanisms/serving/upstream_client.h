@@ -197,7 +197,7 @@ class UpstreamClient {
   void on_part_ended(Step& step, const Call& call, bool answered);
   void finish_scatter(Step& step, std::uint64_t id);
   void start_attempt(Step& step, Calls::Entry* call);
-  void send_attempt(Step& step, std::uint64_t id, const Request& request, core::NodeId target);
+  void connect(Step& step, std::uint64_t id, core::NodeId target);
   void on_connected(Step& step, std::uint64_t id);
   void on_attempt_failed(Step& step, Calls::Entry* call, const Reply& reply, core::NodeId from);
   void on_redirect(Step& step, Calls::Entry* call, const Reply& reply, core::NodeId from);

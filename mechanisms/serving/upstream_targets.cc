@@ -176,10 +176,7 @@ bool UpstreamClient::spans_shards(const Request& request) const {
 
 // --- Connections.
 
-void UpstreamClient::send_attempt(Step& step, std::uint64_t id, const Request& request,
-                                  core::NodeId target) {
-  if (!settings_.connect.is_on() || keepalive_.acquire(settings_.connect, step.now, target))
-    return step.send(target, request);
+void UpstreamClient::connect(Step& step, std::uint64_t id, core::NodeId target) {
   step.set_timer(UpstreamTimer::connect, id,
                  settings_.connect.time + core::round_trip(step.here, step.locations.of(target)));
 }

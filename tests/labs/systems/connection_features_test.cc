@@ -364,5 +364,18 @@ TEST(HedgedEndpoint, IsRefusedIfAnythingBehindItWrites) {
   EXPECT_TRUE(is_refused("on.query = []\nsettings = { versions.2.on.query = 'memory.put' }"));
 }
 
+// Thousands of requests on open connections pass each one that waits for a new connection.
+TEST(NewConnection, LosesNoRequestHoweverManyOvertakeIt) {
+  SystemRun run(
+      group("users", "users", 1,
+            "to = [\"api\"]\nsettings = { rate = 12000, to.api.connect.time = \"200ms\" }") +
+      group("api", "service", 1,
+            "on.view = [\"work 100us\"]\nmachine.cores = 64\n"
+            "settings = { workers = 64, time = \"0s\" }"));
+  const outcome::Requests requests = run.measure(2s).all;
+  EXPECT_GT(requests.served, 20'000u);
+  EXPECT_EQ(requests.failed, 0u);
+}
+
 }  // namespace
 }  // namespace systems::connection_features
