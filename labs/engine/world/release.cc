@@ -116,7 +116,10 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
     if (attacker_.is_active) Attacker(*this).on_packet_sent(index, arrival);
   };
   launch(original, passage.arrival);
-  if (passage.duplicate != core::Time{}) launch(make_packet(), passage.duplicate);
+  if (passage.duplicate == core::Time{}) return;
+  const std::uint32_t copy = make_packet();
+  packets_[copy].duplicate = true;
+  launch(copy, passage.duplicate);
 }
 
 std::uint32_t World::new_packet() {
@@ -127,6 +130,7 @@ std::uint32_t World::new_packet() {
   const std::uint32_t index = free_packets_.back();
   free_packets_.pop_back();
   packets_[index].used = true;
+  packets_[index].duplicate = false;
   return index;
 }
 

@@ -513,6 +513,10 @@ void World::drain_inbox(core::NodeId node) {
 
 void World::start_node(core::NodeId node) {
   NodeSlot& s = slot(node);
+  // As with TCP, a node never gets a copy of what it may have received before its crash.
+  if (s.life > 0)
+    for (Packet& packet : packets_)
+      if (packet.used && packet.duplicate && packet.to == node) packet.reset = true;
   ++s.life;
   before_start(node);
   const auto cause = emit(record::EventKind::restart, node);

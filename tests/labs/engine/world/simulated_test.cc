@@ -203,6 +203,21 @@ TEST_F(Simulated, LinksDelayLoseDuplicateCorruptAndLimit) {
   EXPECT_EQ(total(2), 1u) << "two bytes at a hundred a second take 20 ms";
 }
 
+// The restarted node could not tell the copy from a new message.
+TEST_F(Simulated, ADuplicateDoesNotReachANodeThatHasRestarted) {
+  world.apply("delay 1 -> 2 3ms");
+  world.apply("duplicate 1 -> 2 100%");
+  world.run_for(15ms);
+  ASSERT_EQ(total(2), 1u) << "the message has arrived, and its copy has not";
+  world.apply("crash 2");
+  world.apply("restart 2");
+  world.run_for(4ms);
+  EXPECT_EQ(total(2), 1u);
+  EXPECT_EQ(log.count(EventKind::drop, "reset"), 1u);
+  world.run_for(10ms);
+  EXPECT_EQ(total(2), 3u) << "the next message arrives twice";
+}
+
 TEST_F(Simulated, AClogHoldsMessagesAndReleasesThemAll) {
   world.apply("clog 2");
   world.run_for(45ms);
