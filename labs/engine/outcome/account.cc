@@ -6,6 +6,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/outcome/connection_totals.h"
+#include "labs/engine/outcome/holdup.h"
 #include "labs/engine/outcome/node_usage.h"
 #include "labs/engine/outcome/request_query.h"
 #include "labs/engine/outcome/subscription_log.h"
@@ -306,6 +307,7 @@ Outcome Account::Impl::describe(RequestQuery& query, core::Time from, core::Time
     add_backlog_incidents(subscription, outcome);
   }
   std::ranges::stable_sort(outcome.incidents, {}, &Incident::from);
+  correct_reasons(outcome);
   return outcome;
 }
 

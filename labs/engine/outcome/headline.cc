@@ -1,9 +1,8 @@
 // An Outcome in words. Each sentence is a whole template, in which a name is only a label.
 #include <algorithm>
 #include <map>
-#include <set>
 
-#include "labs/engine/outcome/outcome.h"
+#include "labs/engine/outcome/holdup.h"
 #include "labs/engine/outcome/summary.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
@@ -67,29 +66,6 @@ std::string fellow_sufferers_sentence(std::vector<Endpoint> endpoints, const std
          requests_noun(next->name) + (endpoints.size() > 1 ? ", and others." : ".");
 }
 
-// The failing connections from this group downward, each the worst of its caller.
-std::vector<const Connection*> failing_path(const Outcome& outcome, std::string group) {
-  std::vector<const Connection*> path;
-  for (std::set<std::string> visited; visited.insert(group).second;) {
-    const Connection* worst = nullptr;
-    for (const Connection& connection : outcome.connections) {
-      if (connection.caller != group || health_of(connection.failed_share()) == Health::normal)
-        continue;
-      if (worst == nullptr || connection.failed_share() > worst->failed_share())
-        worst = &connection;
-    }
-    if (worst == nullptr) break;
-    path.push_back(worst);
-    group = worst->callee;
-  }
-  return path;
-}
-
-// A reason quotes the group that it blames.
-bool blames(const std::string& reason, const std::string& group) {
-  return reason.find('`' + group + '`') != reason.npos;
-}
-
 // A name such as `servers` would not agree with the verb that follows it.
 std::string reason_clause(std::string reason) {
   if (const std::size_t end = reason.find('`', 1);
@@ -151,30 +127,6 @@ std::string overload_elsewhere_in_pool(const Outcome& outcome, const std::string
   return blames_pool ? clause : "";
 }
 
-// A call that times out sooner than its callee usually answers has begun too late. Then the cause is an earlier
-// call, if that took most of the time of the requests that have failed. Null if there is none.
-const Connection* earlier_wait(const Outcome& outcome, const Connection& requests,
-                               const Connection& last) {
-  if (last.mean_failure_ms() >= last.mean_answer_ms().value_or(0)) return nullptr;
-  const Connection* longest = nullptr;
-  for (const Connection& other : outcome.connections)
-    if (other.caller == last.caller && &other != &last &&
-        other.waited_ms() > (longest != nullptr ? longest->waited_ms() : requests.failure_ms / 2))
-      longest = &other;
-  return longest;
-}
-
-// Empty unless the time runs out before the calls reach the callee at the end of `path`.
-std::string waiting_sentence(const Outcome& outcome, const std::vector<const Connection*>& path) {
-  const Connection& last = *path.back();
-  if (!overload_clause(outcome, last.callee).empty()) return "";
-  const std::string calls = "Calls from " + last.caller + " to ";
-  if (last.mean_answer_ms() && last.held_ms > last.waited_ms() / 2)
-    return calls + last.callee + " wait for " + last.awaited + ".";
-  const Connection* const earlier = earlier_wait(outcome, *path.front(), last);
-  return earlier != nullptr ? calls + earlier->callee + " use up the time." : "";
-}
-
 // Why the calls of this group fail. `requests` tell what their users were told, if anything.
 std::string cause_sentence(const Outcome& outcome, const std::string& group,
                            const Requests& requests) {
@@ -183,8 +135,8 @@ std::string cause_sentence(const Outcome& outcome, const std::string& group,
   const auto is_blamed = [&](const Connection* connection) {
     return blames(reason, connection->callee);
   };
-  if (!path.empty() && 2 * requests.unknown > requests.failed && !path.back()->is_breaker_open)
-    if (const std::string wait = waiting_sentence(outcome, path); !wait.empty()) return wait;
+  if (const std::optional<Holdup> holdup = find_holdup(outcome, requests))
+    return reason_clause(holdup->reason()) + ".";
   // A caller that times out blames its own callee, although that only waits for another.
   const bool is_vague = reason.empty() || std::ranges::any_of(path, is_blamed);
   if (!path.empty() && is_vague && !is_blamed(path.back()))
@@ -263,13 +215,10 @@ Story requests_story(const Outcome& outcome) {
                          ? "Other users are unaffected."
                          : "Requests from " + spared_groups[0] + " are unaffected.";
   }
-  const auto most_failures = std::ranges::max_element(
-      outcome.user_groups, {}, [](const Endpoint& users) { return users.requests.failed; });
-  const std::string origin = most_failures == outcome.user_groups.end() ? "" : most_failures->name;
   story.harm = failure_sentence(*requests, subject);
   if (!are_all_alike && requests->failed + requests->overdue >= kFewFailures)
     story.harm += fellow_sufferers_sentence(outcome.endpoints, endpoint->name);
-  story.cause = cause_sentence(outcome, origin, *requests);
+  story.cause = cause_sentence(outcome, most_failing_users(outcome), *requests);
   story.health = std::max(Health::degraded, health_of(requests->failed_share()));
   return story;
 }

@@ -249,6 +249,8 @@ TEST(Outcome, AFullBulkheadIsNamedAndNotTheIdleCalleeBehindIt) {
   run.run_for(8s);
   EXPECT_TRUE(said(run).ends_with("Calls from api to rates wait for a bulkhead slot."))
       << said(run);
+  EXPECT_EQ(present(run).endpoint("view").reason,
+            "calls from `api` to `rates` wait for a bulkhead slot");
   run.apply("crash rates");
   run.run_for(8s);
   EXPECT_FALSE(said(run).contains("wait for")) << said(run);
@@ -263,6 +265,7 @@ TEST(Outcome, ALockIsNamedAndNotTheCallThatItDelays) {
       group("locks", "coordination", 3));
   run.run_for(20s);
   EXPECT_TRUE(said(run).ends_with("Calls from api to locks use up the time.")) << said(run);
+  EXPECT_EQ(present(run).endpoint("pay").reason, "calls from `api` to `locks` use up the time");
 }
 
 TEST(Outcome, AFailingCalleeIsNamedAndNotASlowCallBeforeIt) {

@@ -1,0 +1,33 @@
+// Calls can time out although their callee is well, because their time was spent before they left. The headline,
+// the reasons of failed requests and the stage all take that cause from here.
+#pragma once
+#include "labs/engine/outcome/outcome.h"
+
+namespace outcome {
+
+// The failing connections from this group downward, each the worst of its caller.
+std::vector<const Connection*> failing_path(const Outcome& outcome, std::string group);
+
+// The group of users with the most failed requests. Empty if there are no users.
+std::string most_failing_users(const Outcome& outcome);
+
+// A reason quotes the group that it blames.
+bool blames(const std::string& reason, const std::string& group);
+
+// Both connections belong to the Outcome, and have the same caller.
+struct Holdup {
+  const Connection* failing;
+  // Where the time goes: an earlier call, or else `failing` itself, whose calls then wait for their turn.
+  const Connection* slow;
+
+  bool is_at_caller() const { return slow == failing; }
+  std::string reason() const;  // "calls from `api` to `rates` wait for a bulkhead slot"
+};
+
+// Nullopt unless most of those requests time out, and the last callee on the failing path is not to blame.
+std::optional<Holdup> find_holdup(const Outcome& outcome, const Requests& requests);
+
+// A node only knows which of its calls has timed out. This replaces each reason that blames the wrong callee.
+void correct_reasons(Outcome& outcome);
+
+}  // namespace outcome
