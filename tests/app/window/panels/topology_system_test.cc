@@ -168,6 +168,38 @@ TEST(SystemStage, AFrameIsNotBlamedForALossyLine) {
   EXPECT_EQ(scene.frame("servers").status.find("fail"), std::string::npos);
 }
 
+std::unique_ptr<session::Session> session_of(const std::string& system) {
+  session::SessionConfig config;
+  config.lab = catalog::load_lab("shop");
+  config.lab.system = systems::parse(system);
+  return std::make_unique<session::Session>(config);
+}
+
+TEST(SystemStage, ALockTakesTheBlameForTheCallThatItDelays) {
+  StageScene scene(session_of(R"(group = [
+{ kind = "users", to = ["api"], settings = { rate = 40, keys = { hot = "k1", hot_share = 0.3 } } },
+{ name = "api", kind = "service", settings.workers = 100, on.pay = "locks.acquire {key}; bank.charge" },
+{ name = "bank", kind = "service", settings.workers = 200, on.charge = "wait 100ms" },
+{ name = "locks", kind = "coordination", count = 3 }])"));
+  scene.run_for(20s);
+  ASSERT_NE(scene.line("api", "bank").health, Health::normal);
+  EXPECT_EQ(scene.frame("bank").health, Health::normal);
+  EXPECT_NE(scene.line("api", "locks").health, Health::normal);
+  EXPECT_NE(scene.frame("locks").health, Health::normal);
+  EXPECT_TRUE(scene.frame("locks").status.starts_with("calls take")) << scene.frame("locks").status;
+}
+
+TEST(SystemStage, ACallerTakesTheBlameForItsFullBulkhead) {
+  StageScene scene(session_of(R"(group = [
+{ kind = "users", to = ["api"], settings.rate = 220 },
+{ name = "api", kind = "service", on.view = "rates.quote", settings = { workers = 500, to.rates = { use_bulkhead = true, bulkhead = { calls = 2, wait = "1s" } } } },
+{ name = "rates", kind = "service", settings.workers = 200, on.quote = "wait 20ms" }])"));
+  scene.run_for(8s);
+  ASSERT_NE(scene.line("api", "rates").health, Health::normal);
+  EXPECT_EQ(scene.frame("rates").health, Health::normal);
+  EXPECT_EQ(scene.frame("api").status, "waits for a bulkhead slot");
+}
+
 TEST(SystemStage, AGroupWithASlowNetworkHasOneChipAndTakesTheBlame) {
   StageScene scene("shop");
   scene.run_for(2s);

@@ -3,6 +3,7 @@
 
 #include "app/window/panels/topology/build_drawing.h"
 #include "app/window/panels/topology/tools/link_faults.h"
+#include "labs/engine/outcome/holdup.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 #include "mechanisms/interfaces/endpoint/route.h"
@@ -172,9 +173,10 @@ class ConnectionBuilder {
 
   // A caller that reports no calls, such as a monitor, is judged by its messages.
   void add_calls(const Traffic& counts, DrawnConnection& drawn) const {
-    if (const outcome::Connection* const calls =
-            find_calls(places_.group_frames[drawn.caller].owner().group,
-                       places_.group_frames[drawn.callee].owner().group)) {
+    const outcome::Connection* const calls =
+        find_calls(places_.group_frames[drawn.caller].owner().group,
+                   places_.group_frames[drawn.callee].owner().group);
+    if (calls != nullptr) {
       drawn.rate = recent_.per_second(calls->calls);
       drawn.retries = recent_.per_second(calls->retries);
       drawn.failed_share = calls->failed_share();
@@ -183,6 +185,9 @@ class ConnectionBuilder {
       add_messages(counts, drawn);
     }
     judge_calls(drawn);
+    if (const auto holdup = outcome::find_holdup(recent_, recent_.all);
+        holdup && holdup->slow == calls)
+      drawn.health = std::max(drawn.health, Health::degraded);
   }
 
   void add_share_of_calls(const Traffic& counts, DrawnConnection& drawn) const {

@@ -10,6 +10,7 @@
 #include "app/window/panels/topology/system/frame_content.h"
 #include "app/window/widgets/widgets.h"
 #include "labs/engine/catalog/kinds.h"
+#include "labs/engine/outcome/holdup.h"
 #include "labs/output/charts/icons.h"
 #include "labs/output/charts/key_figure.h"
 #include "labs/output/diagram/system_graph.h"
@@ -463,9 +464,23 @@ class FrameBuilder {
                : "fails " + strings::format_count(std::round(failed_rate_)) + " calls/s";
   }
 
+  // Calls may fail at a callee that is well. The group where their time goes then shows the problem.
+  std::pair<std::string, Health> problem_of(const outcome::Holdup& holdup) const {
+    const outcome::Connection& slow = *holdup.slow;
+    if (group_.name != (holdup.is_at_caller() ? slow.caller : slow.callee))
+      return {"", Health::normal};
+    return {holdup.is_at_caller() ? "waits for " + slow.awaited
+                                  : "calls take " + charts::figure_text(slow.mean_wait_ms(), "ms"),
+            outcome::health_of(holdup.failing->failed_share())};
+  }
+
   void add_problem(DrawnFrame& drawn) {
-    const auto [problem, health] = own_problem();
-    const bool is_cause = incoming_ > outgoing_;
+    auto [problem, health] = own_problem();
+    const std::optional<outcome::Holdup> holdup = outcome::find_holdup(recent_, recent_.all);
+    const bool is_held_up = holdup && problem.empty() && !problem_of(*holdup).first.empty();
+    if (is_held_up) std::tie(problem, health) = problem_of(*holdup);
+    const bool is_excused = holdup && holdup->failing->callee == group_.name;
+    const bool is_cause = is_held_up || (incoming_ > outgoing_ && !is_excused);
     drawn.health = is_cause ? std::max(incoming_, health) : health;
     // An open frame shows a lesser problem on the node that has it.
     const bool is_jammed =
