@@ -82,31 +82,6 @@ std::string gap_in_reach(const LoadResult& load) {
   return "";
 }
 
-// Real users do not share a pool of sessions, so the trials lift its limit. A plain run does not.
-std::string gap_in_sessions(const Design& design, const LoadResult& load) {
-  for (const outcome::Connection& calls : load.outcome.connections) {
-    const world::Group *users = design.system.find(calls.caller),
-                       *callee = design.system.find(calls.callee);
-    if (users == nullptr || callee == nullptr || !is_users(*users) ||
-        callee->kind->library == nullptr)
-      continue;
-    const std::string_view lifted = controls_of(*users).connections;
-    for (const core::SettingInfo& setting : callee->kind->library->settings) {
-      const std::string name = world::connection_prefix(callee->name) + setting.name;
-      const double open =
-          calls.waited_ms() / core::to_ms(load.outcome.until - load.outcome.from) /
-          static_cast<double>(load.system.find(users->name)->count * callee->cluster_count());
-      const auto is_own = [&](const auto& entry) { return entry.first == name; };
-      if (double limit = 0; lifted.starts_with(setting.name + "=") &&
-                            core::parse(setting.initial, limit) && open > 0.8 * limit &&
-                            std::ranges::none_of(users->settings, is_own))
-        return "But that takes more sessions than the users have as they are drawn. Raise " +
-               wording::group(users->name + "." + name) + ".";
-    }
-  }
-  return "";
-}
-
 // The groups of users share the load in proportion to their rates.
 std::string gap_in_shares(const world::System& system) {
   if (std::ranges::count_if(system.groups, world::is_active) < 2) return "";
@@ -260,7 +235,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
            "shorter.";
   if (const auto spot = read_beyond_history(design.system))
     return "But " + spot->clause + ". " + spot->advice;
-  if (std::string gap = gap_in_sessions(design, load); !gap.empty()) return gap;
+  if (std::string gap = gap_in_sessions(design, load.outcome); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
   if (topic == Topic::load) return gap_in_periodic_failures(examination.usual());

@@ -253,6 +253,8 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
   if (design.requirements.survival)
     impact.bad_odds = {gap_in_attempts(design, degraded), degraded.point.run};
   impact.later_risk = {gap_in_brokers(experiment.system(), gauges), degraded.point.run};
+  if (impact.later_risk.empty())
+    impact.later_risk.sentence = gap_in_sessions(design, degraded.outcome);
   if (is_decisive && impact.later_risk.empty())
     impact.later_risk = bad_luck_after(experiment, design, fault, degraded, is_strained);
   if (const core::Duration wait = began + baseline.patience + relapse - experiment.now();

@@ -2,7 +2,7 @@
 
 #include <cmath>
 
-#include "labs/engine/outcome/outcome.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/engine/world/regions/deployment.h"
 #include "labs/engine/world/wiring.h"
@@ -161,6 +161,29 @@ world::System system_under_load(const Design& design, double rate) {
     if (design.requirements.write_share) set_write_share(*group, *design.requirements.write_share);
   }
   return system;
+}
+
+std::string gap_in_sessions(const Design& design, const outcome::Outcome& outcome) {
+  for (const outcome::Connection& calls : outcome.connections) {
+    const world::Group *users = design.system.find(calls.caller),
+                       *callee = design.system.find(calls.callee);
+    if (users == nullptr || callee == nullptr || !is_users(*users) ||
+        callee->kind->library == nullptr)
+      continue;
+    const auto callers = std::ranges::count(outcome.nodes, users->name, &outcome::NodeLoad::group);
+    const double open = calls.waited_ms() / core::to_ms(outcome.until - outcome.from) /
+                        static_cast<double>(callers) / static_cast<double>(callee->cluster_count());
+    for (const core::SettingInfo& setting : callee->kind->library->settings) {
+      const std::string name = world::connection_prefix(callee->name) + setting.name;
+      const bool is_lifted =
+          controls_of(*users).connections.starts_with(setting.name + "=") &&
+          std::ranges::none_of(users->settings, [&](const auto& own) { return own.first == name; });
+      if (double limit = 0; is_lifted && core::parse(setting.initial, limit) && open > 0.8 * limit)
+        return "But the users need more sessions than they have in this design. Raise " +
+               wording::group(users->name + "." + name) + ".";
+    }
+  }
+  return "";
 }
 
 void set_write_share(world::Group& users, double share, const std::set<std::string>& also_reads) {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "labs/analysis/review/design.h"
+#include "labs/engine/outcome/outcome.h"
 
 namespace review {
 
@@ -19,6 +20,9 @@ struct Pace {
 
 // Its users are where the requirements say, and keep their shares of the rate. Throws guide::BadLab.
 world::System system_under_load(const Design& design, double rate);
+// Real users do not share a pool of sessions, so that system has no such limit. A plain run does. This says so
+// if the limit would have mattered in that stretch.
+std::string gap_in_sessions(const Design& design, const outcome::Outcome& outcome);
 // Among themselves, the endpoints that write keep their weights, and so do the others.
 void set_write_share(world::Group& users, double share,
                      const std::set<std::string>& also_reads = {});
