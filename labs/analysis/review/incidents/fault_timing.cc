@@ -32,15 +32,24 @@ std::optional<Impact> errors_by_chance(const Baseline& baseline, const Fault& fa
   return std::nullopt;
 }
 
+// The other nodes of its shard.
+Nodes peers_of(const world::System& system, core::NodeId node) {
+  const world::Group& group = group_of(system, node);
+  const Nodes all = nodes_of(system, group.name);
+  Nodes peers = core::equal_share(all, (node - all[0]) / group.shard_size(), group.cluster_count());
+  std::erase(peers, node);
+  return peers;
+}
+
+std::string length_of_outage(const Impact& impact) {
+  return impact.recovery ? wording::time(*impact.outage()) : "as long as the run lasts";
+}
+
 // An election sometimes takes a second round. The outage should then be longer by only that time, but it may
 // pass a threshold, such as that of a breaker. The survivors pause to bring that about.
 Doubt gap_in_slow_election(const Baseline& baseline, const Fault& fault, core::Duration outage) {
   Experiment experiment = *baseline.warm;
-  const world::Group& group = group_of(experiment.system(), fault.victims[0]);
-  const Nodes all = nodes_of(experiment.system(), group.name);
-  Nodes peers = core::equal_share(all, (fault.victims[0] - all[0]) / group.shard_size(),
-                                  group.cluster_count());
-  std::erase(peers, fault.victims[0]);
+  const Nodes peers = peers_of(experiment.system(), fault.victims[0]);
   if (peers.empty()) return {};
   const core::Time began = experiment.now();
   inject(experiment, fault);
@@ -50,9 +59,34 @@ Doubt gap_in_slow_election(const Baseline& baseline, const Fault& fault, core::D
   const Impact impact = wait_out(experiment, baseline, began, {});
   if (!impact.exceeds(time_to_resume(baseline.design))) return {};
   return {"But the election may take twice as long. In that case, requests fail for " +
-              (impact.recovery ? wording::time(*impact.recovery) : "as long as the run lasts") +
-              wording::because(impact.outcome.all.reason) + " Let calls wait out an election.",
+              length_of_outage(impact) + wording::because(impact.outcome.all.reason) +
+              " Let calls wait out an election.",
           experiment.evidence(fault.title + ", and the election is slow", began + 1500ms)};
+}
+
+// A node that has been repaired may be no spare for a long time: its callers avoid it, or it never rejoins.
+// So a peer of the victim dies and returns a minute before the fault.
+Doubt gap_in_earlier_repair(const Baseline& baseline, const Fault& fault) {
+  Experiment experiment = *baseline.warm;
+  const Nodes peers = peers_of(experiment.system(), fault.victims[0]);
+  // A light load would not fill a cache again.
+  if (peers.empty() || is_cache(group_of(experiment.system(), peers[0]))) return {};
+  const Fault earlier = with_victim(experiment.world(), fault, peers[0]);
+  experiment.give(earlier.command);
+  run_lightly_for(experiment, baseline.patience);
+  experiment.give(earlier.repair);
+  run_lightly_for(experiment, 1min);
+  if (Experiment calm = experiment; wait_out(calm, baseline, calm.now(), {}).recovery != 0s)
+    return {};
+  const core::Time began = experiment.now();
+  inject(experiment, fault);
+  const Impact impact = wait_out(experiment, baseline, began, {});
+  if (!impact.exceeds(time_to_resume(baseline.design))) return {};
+  return {"requests fail for " + length_of_outage(impact) +
+              " if another of its nodes was repaired a minute earlier" +
+              wording::because(impact.outcome.all.reason) +
+              " Let a repaired node take over again sooner.",
+          experiment.evidence(fault.title + " after another was repaired", began + 1500ms)};
 }
 
 // Requests keep this pace for as long as the outage may last. After that they are frequent enough to
@@ -130,6 +164,8 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
     }
   }
   if (!worse && within == 0s) worse = errors_by_chance(baseline, fault);
+  if (!worse && fault.type == FaultType::node_dies && impact.bad_odds.empty())
+    impact.bad_odds = gap_in_earlier_repair(baseline, fault);
   if (!worse) return;
   worse->lost_messages = impact.lost_messages;
   worse->detection = impact.detection;

@@ -249,6 +249,7 @@ const KnownDesign kKnownDesigns[] = {
     {"log-fills-at-the-peak", "load", "each disk of"},
     {"users-run-out-of-sessions", "", "users.to.db.max_sessions"},
     {"sessions-run-out-after-a-failover", "", "users.to.db.max_sessions"},
+    {"repaired-node-is-held-down", "", "was repaired a minute earlier"},
     {"reads-renew-a-stale-value", "", "never expires"},
     {"election-takes-a-second-round", "survive", "The leader of"},
     {"job-takes-the-last-workers", "survive", "until the repair"},
