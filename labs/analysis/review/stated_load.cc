@@ -19,8 +19,8 @@ constexpr std::string_view kTimes = "x|times|\u00d7";
 
 constexpr double kHourSeconds = 3600, kWeekSeconds = 168 * kHourSeconds;
 
-// `2 hours` so many times a week, or `2 hours a day`.
-void parse_peak_time(Phrase& phrase, double times, Requirements& into) {
+// `2 hours` on each occasion, or `2 hours a day`.
+void parse_peak_time(Phrase& phrase, const guide::Occasion& occasion, Requirements& into) {
   skip_hedges(phrase);
   const double time = phrase.seconds();
   if (time > kWeekSeconds)
@@ -28,7 +28,8 @@ void parse_peak_time(Phrase& phrase, double times, Requirements& into) {
   const bool recurs =
       phrase.take("a|an|per|each|every|/") || phrase.has_next("hourly|daily|weekly");
   into.shortest_peak = std::min(into.shortest_peak, time);
-  const double weekly = time * std::max(times, recurs ? kWeekSeconds / phrase.period() : 1);
+  const double weekly = time * (recurs ? std::max(occasion.times, kWeekSeconds / phrase.period())
+                                       : occasion.times * occasion.repeats);
   // `for 10 minutes` does not say how often.
   into.peak_seconds += recurs ? weekly : std::max(weekly, kHourSeconds);
 }
@@ -48,13 +49,13 @@ void parse_peak(Phrase& phrase, double peak, bool is_named, Requirements& into) 
   const bool has_length = ahead.take("during") && ahead.has_duration_next();
   const bool has_occasion =
       !has_length && !phrase.has_next(kUsually) && phrase.take("at|on|in|during|when");
-  const auto [times, hours] = has_occasion ? parse_occasion(phrase) : guide::Occasion{};
+  const guide::Occasion occasion = has_occasion ? parse_occasion(phrase) : guide::Occasion{};
   if (!has_occasion && !phrase.has_next("for|during") && !is_named) phrase.expected("\"at peak\"");
   if (const double lower = std::min(into.peak, peak); lower > into.load && peak != into.peak)
     into.lower_peaks.push_back(lower);
   into.peak = std::max(into.peak, peak);
-  if (phrase.take("for|during")) parse_peak_time(phrase, times, into);
-  else into.peak_seconds += times * hours * kHourSeconds;
+  if (phrase.take("for|during")) parse_peak_time(phrase, occasion, into);
+  else into.peak_seconds += occasion.times * occasion.hours * kHourSeconds;
 }
 
 // `90 % reads` or `9:1 reads to writes`, after the first number. Nullopt if it is neither.

@@ -95,9 +95,13 @@ class WeeklyHours {
 
   void add_and() { follows_and_ = true; }
   void add(Word word, double days, double hours) {
-    if (std::exchange(follows_and_, false) && (word != last_ || word == Word::other)) {
+    const bool follows_and = std::exchange(follows_and_, false);
+    if (follows_and && (word != last_ || word == Word::other)) {
       earlier_ = total();
       days_ = hours_ = 0;
+      repeats_ = 1;
+    } else if (follows_and && word == Word::hours) {
+      ++repeats_;
     }
     days_ += days;
     hours_ += hours;
@@ -105,15 +109,16 @@ class WeeklyHours {
   }
   std::optional<Occasion> total() const {
     if (days_ + hours_ == 0) return earlier_;
-    const Occasion own{days_ > 0 ? std::min(days_, 7.0) : 7, hours_ > 0 ? hours_ : 24};
+    const Occasion own{days_ > 0 ? std::min(days_, 7.0) : 7, hours_ > 0 ? hours_ : 24, repeats_};
     if (!earlier_) return own;
     const double times = own.times + earlier_->times;
-    return Occasion{times, (own.times * own.hours + earlier_->times * earlier_->hours) / times};
+    return Occasion{times, (own.times * own.hours + earlier_->times * earlier_->hours) / times,
+                    (own.times * own.repeats + earlier_->times * earlier_->repeats) / times};
   }
 
  private:
   std::optional<Occasion> earlier_;
-  double days_ = 0, hours_ = 0;
+  double days_ = 0, hours_ = 0, repeats_ = 1;
   Word last_ = Word::other;
   bool follows_and_ = false;
 };
@@ -123,8 +128,8 @@ class WeeklyHours {
 Occasion parse_occasion(Phrase& phrase) {
   constexpr std::pair<std::string_view, double> kTimesAnHour[] = {
       {"every hour|the hour for|the hour during|the hour on|full hour|hourly", 1},
-      {"every half hour|every half-hour", 2},
-      {"every quarter hour|every quarter-hour", 4},
+      {"half hour|half-hour|half hours", 2},
+      {"quarter hour|quarter-hour|quarter hours", 4},
       {"every minute", 60}};
   double hourly = 0;
   bool is_all_week = phrase.has_next("every"), has_season = false, has_and = false,
@@ -146,7 +151,7 @@ Occasion parse_occasion(Phrase& phrase) {
     has_and |= phrase.has_next("and|plus|&|or");
     if (phrase.has_next("and|plus|&|or")) week.add_and();
     for (const auto& [words, times] : kTimesAnHour)
-      if (phrase.has_next(words)) hourly = times;
+      if (phrase.has_next(words)) hourly = std::max(hourly, times);
     for (const auto& [words, days, hours] : kDaysAndHours)
       if (phrase.has_next(words)) {
         week.add(days == 0 ? Word::hours : Word::other, days, hours);

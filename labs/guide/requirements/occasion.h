@@ -6,6 +6,7 @@ namespace guide {
 
 struct Occasion {
   double times = 1, hours = 0;  // In a week, and of each of them. 0: its words do not tell.
+  double repeats = 1;           // Within each of those times: 2 for `at lunch and dinner`.
 };
 
 // `weekends`, `Friday and Saturday evenings` or `the launch`.
