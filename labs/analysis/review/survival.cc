@@ -8,6 +8,7 @@
 #include "labs/analysis/review/blind_spots/untried_cases.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
 #include "labs/analysis/review/incidents/long_outage.h"
+#include "labs/analysis/review/incidents/screening.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/interruptions.h"
@@ -71,6 +72,15 @@ std::string scope_of_survival(const Requirements& required) {
   if (required.survival->disaster == Disaster::partition)
     scope += " That is for one cut at a time: of a link, or around a node, a zone or a region.";
   return scope;
+}
+
+std::string scope_of_place(Examination& examination, FaultType type) {
+  if (type != FaultType::zone_lost && type != FaultType::region_lost) return "";
+  const std::string part = find_partial_loss(examination.runner(), examination.baseline(), type);
+  if (part.empty()) return "";
+  return std::string(" That is if the whole ") +
+         (type == FaultType::zone_lost ? "zone" : "region") + " is lost. If only " + part +
+         " is lost, requests go on failing.";
 }
 
 Judgment describe_survival(Examination& examination, const std::vector<FaultType>& types) {
@@ -317,6 +327,7 @@ Judgment judge_survival(Examination& examination, std::size_t first) {
   if (const std::string doubt = doubt_about_survival(examination, types);
       !doubt.empty() && verdict.status == Status::met)
     add_doubt(verdict, {"But " + doubt});
+  if (verdict.status == Status::met) verdict.sentence += scope_of_place(examination, types.back());
   return survived;
 }
 

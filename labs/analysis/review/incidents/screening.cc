@@ -1,9 +1,13 @@
 #include "labs/analysis/review/incidents/screening.h"
 
+#include "labs/analysis/review/wording.h"
+
 namespace review {
 namespace {
 
 using namespace std::chrono_literals;
+
+constexpr double kLightRate = 100;
 
 using Harm = HarmCounts;  // Also by subscriber.
 
@@ -14,7 +18,7 @@ struct FirstSeconds {
 
 FirstSeconds watch_first_seconds(const Baseline& baseline, const Fault& fault) {
   Experiment experiment = *baseline.warm;
-  experiment.set_pace({.floor = experiment.pace().floor, .ceiling = 100});
+  experiment.set_pace({.floor = experiment.pace().floor, .ceiling = kLightRate});
   const core::Time began = experiment.now();
   experiment.give(fault.command);
   experiment.run_for(3s);
@@ -100,6 +104,30 @@ void add_successors(const Baseline& baseline, std::vector<Fault>& pairs) {
       pairs.insert(like == pairs.end() ? like : like + 1, std::move(pair));
     }
   }
+}
+
+std::string find_partial_loss(Runner& runner, const Baseline& baseline, FaultType type) {
+  const world::World& world = baseline.warm->world();
+  std::vector<Fault> parts;
+  for (const Fault& whole : faults_of(world, type))
+    for (const world::Group& group : world.system().groups) {
+      Fault part{.title = wording::group(group.name) + " in " + whole.target};
+      std::ranges::set_intersection(whole.victims, nodes_of(world.system(), group.name),
+                                    std::back_inserter(part.victims));
+      // Single nodes have had their trials.
+      if (part.victims.size() > 1 && part.victims != whole.victims) parts.push_back(part);
+    }
+  const auto title_if_harmful = [&](const Fault& part) {
+    Experiment experiment = *baseline.warm;
+    experiment.set_pace({.floor = experiment.pace().floor, .ceiling = kLightRate});
+    experiment.give("crash " + selector_of(world, part.victims));
+    experiment.run_for(baseline.patience);
+    const LoadResult later = measure_window(experiment, baseline.design, baseline.quiet);
+    return is_worse(later.outcome, baseline.calm.outcome) ? part.title : "";
+  };
+  for (std::string& title : runner.map(parts, title_if_harmful))
+    if (!title.empty()) return std::move(title);
+  return "";
 }
 
 std::map<std::string, double> mean_first_harm(Runner& runner, const Baseline& baseline,

@@ -529,5 +529,12 @@ const KnownDesign kKnownDesigns[] = {
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
 
+TEST(Survival, OfARegionSaysThatTheLossOfOneGroupInItIsWorse) {
+  const Report report = quick_review(design_in("one-group-of-a-region-is-lost"));
+  EXPECT_TRUE(report.passes());
+  EXPECT_TRUE(program::has(summary_of(report), "If only `east-prices` in us-east-1 is lost"))
+      << summary_of(report);
+}
+
 }  // namespace
 }  // namespace review
