@@ -158,7 +158,10 @@ std::string describe_slowness(const Tail& tail) {
 }
 
 std::string describe_repair(const Impact& impact) {
-  return "When that is repaired after " + wording::time(*impact.repaired_after) +
+  const std::string what = impact.repaired_first.empty()
+                               ? "that"
+                               : "only the node of " + wording::group(impact.repaired_first);
+  return "When " + what + " is repaired after " + wording::time(*impact.repaired_after) +
          (impact.recovery == core::Duration{} ? ", requests wait for " : ", requests fail for ") +
          (impact.recovery ? wording::time(*impact.outage()) : "as long as the run lasts") +
          wording::because(impact.outcome.all.reason);

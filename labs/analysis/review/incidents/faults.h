@@ -54,6 +54,7 @@ struct Impact {
   bool gets_worse = false;  // At first, far fewer requests have failed than in `outcome`.
   // If the repair has done more harm than the fault: when it came. The recovery is then that from the repair.
   std::optional<core::Duration> repaired_after{};
+  std::string repaired_first{};  // The group of the one node of two that it has brought back.
   std::optional<outcome::Subscription> backlog{};  // It goes on growing.
   bool needs_job = false;     // Its lasting failures come only while a timer runs.
   std::string stopped_job{};  // A group whose timer no longer does its work.

@@ -213,6 +213,24 @@ void check_repair(Experiment& experiment, const Baseline& baseline, const Fault&
   impact.run = run;
 }
 
+// A node that starts may need the other one, such as a registry that it did not miss while it ran.
+void check_single_repairs(const Baseline& baseline, const Fault& pair, Impact& impact) {
+  Experiment broken = *baseline.warm;
+  broken.set_pace({.floor = broken.pace().floor, .ceiling = 100});
+  const core::Time began = broken.now();
+  broken.give(pair.command);
+  broken.run_for(baseline.patience + baseline.quiet);
+  for (const core::NodeId node : pair.victims) {
+    if (impact.exceeds(allowed_outage(baseline.design))) return;
+    Experiment experiment = broken;
+    Fault half = pair;
+    half.repair = with_victim(broken.world(), pair, node).repair;
+    check_repair(experiment, baseline, half, began, impact);
+    if (impact.exceeds(allowed_outage(baseline.design)))
+      impact.repaired_first = group_of(broken.system(), node).name;
+  }
+}
+
 }  // namespace
 
 void check_long_outage(Experiment experiment, const Baseline& baseline, const Fault& fault,
@@ -266,6 +284,9 @@ void check_long_outage(Experiment experiment, const Baseline& baseline, const Fa
       return;
   }
   check_repair(experiment, baseline, fault, began, impact);
+  if (fault.type == FaultType::two_nodes_die && design.requirements.survival &&
+      design.requirements.survival->is_of_two_nodes)
+    check_single_repairs(baseline, fault, impact);
 }
 
 void add_catch_up(const Baseline& baseline, const Fault& fault, Impact& impact) {
