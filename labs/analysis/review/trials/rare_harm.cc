@@ -79,11 +79,13 @@ double attempts_at(const world::System& system, const HandlerNames& way, const s
 // It lasts as long as the request has taken alone, or longer if the load slows its messages down. But it
 // ends early if that is too costly.
 std::optional<LoadResult> send_under_load(Experiment& experiment, const Design& design,
-                                          const RareEndpoint& endpoint, core::Duration length) {
+                                          const RareEndpoint& endpoint, core::Duration length,
+                                          int copies = 1) {
   const std::set<std::string> subscribers =
       subscribers_behind(experiment.system(), requests_to(endpoint.name));
   const core::Duration usual_age = oldest_message_age(experiment, subscribers);
-  if (!experiment.give(endpoint.command())) return std::nullopt;
+  for (int i = 0; i < copies; ++i)
+    if (!experiment.give(endpoint.command())) return std::nullopt;
   experiment.run_for(1ms);
   const StretchStart start(experiment);
   measure_window(experiment, design, 250ms);
@@ -198,6 +200,14 @@ std::vector<Period> timers_fed_by(const world::System& system, const std::string
   return timers;
 }
 
+// The share of all time in which at least `count` requests are under way, if `mean` are on average. Their number
+// has a Poisson distribution, however their lengths vary (the M/G/infinity queue).
+double chance_of_overlap(double mean, int count) {
+  double fewer = 0, exactly = std::exp(-mean);
+  for (int n = 0; n < count; exactly *= mean / ++n) fewer += exactly;
+  return 1 - fewer;
+}
+
 // Adds up what the rare requests of a design do, and doubts the steady state once that is too much.
 class RareHarm {
  public:
@@ -217,7 +227,8 @@ class RareHarm {
                   " request are still not done after " + wording::time(lone->load.usage.length) +
                   ". " + kAdviceOnLongMessages,
               lone->load.point.run};
-    return add_harm(experiment, endpoint, rate, *lone);
+    if (Doubt doubt = add_harm(experiment, endpoint, rate, *lone); !doubt.empty()) return doubt;
+    return add_overlaps(experiment, endpoint, rate, lone->load.outcome.all.waited_ms / 1000);
   }
 
  private:
@@ -265,6 +276,28 @@ class RareHarm {
     return add_later_harm(later, endpoint, rate);
   }
 
+  // A spare worker absorbs one long request, but not two. Those of the earlier kinds count as if they were like
+  // this one, which lasts `length` seconds.
+  Doubt add_overlaps(const Experiment& ready, const RareEndpoint& endpoint, double rate,
+                     double length) {
+    const double earlier = std::exchange(under_way_, under_way_ + rate * length);
+    for (int count = 2;; ++count) {
+      const double share = chance_of_overlap(under_way_, count) - chance_of_overlap(earlier, count);
+      if (share < tolerated_share(design_) / 10) return {};
+      Experiment experiment = ready;
+      const std::optional<LoadResult> during =
+          send_under_load(experiment, design_, endpoint, from_seconds(length), count);
+      if (!during) return {};
+      harm_.add(*during, share * seconds(during->usage.length) / length);
+      if (harm_.is_too_much())
+        return {"But " + std::to_string(count) + " long requests such as " +
+                    wording::group(endpoint.name) +
+                    " are sometimes under way at once, and then delay too many others. Give them "
+                    "workers of their own.",
+                during->point.run};
+    }
+  }
+
   // The request is done. But it may have changed what others find, or have left work for a timer.
   Doubt add_later_harm(Experiment& experiment, const RareEndpoint& endpoint, double rate) {
     const std::string request = wording::group(endpoint.name) + " request";
@@ -306,6 +339,7 @@ class RareHarm {
   const LoadResult& steady_;
   LongRunHarm harm_;
   std::map<std::string, double> utilization_;  // That they add to each group.
+  double under_way_ = 0;                       // How many of them are, on average.
 };
 
 }  // namespace

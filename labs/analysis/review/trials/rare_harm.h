@@ -5,6 +5,7 @@
 // then sent once under the full load. Whatever fails or is late there beyond the steady state is weighted
 // by the request's rate, and added up over all kinds. One request is only one draw of its random times,
 // so long ones are sent in several bands, from their faster half to their slowest hundredth.
+// Long ones are also sent several at once, for the share of the time in which they overlap.
 // Its aftermath counts too, and so does the next run of each timer that reads what it has written.
 #pragma once
 #include "labs/analysis/review/doubt.h"

@@ -525,6 +525,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sum-of-two-results", "", "its own result and one from its caller"},
     {"condition-tests-another-result", "", "its own result and one from its caller"},
     {"proxy-returns-before-its-registry", "survive", "only the node of `gw` is repaired"},
+    {"two-exports-meet", "", "are sometimes under way at once"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
