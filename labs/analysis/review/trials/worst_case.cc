@@ -8,11 +8,11 @@
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/variants/rare_routes.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
-#include "mechanisms/interfaces/endpoint/route.h"
 #include "mechanisms/interfaces/store/access.h"
 
 namespace review {
@@ -229,36 +229,6 @@ std::string lengthen_jobs(world::System& system) {
       action.arguments = {core::text(length)};
     });
   return gap;
-}
-
-// Nullopt unless that setting is a route for one key. Its limit is not meant for everyone.
-std::optional<routes::Route> widened_route(const core::SettingValues::value_type& setting) {
-  routes::Route route;
-  if (!setting.first.starts_with(routes::kSettingPrefix) ||
-      !parse_route(setting.second, route).empty())
-    return std::nullopt;
-  const auto segments = strings::split_nonempty<std::string>(route.path, '/');
-  if (segments.size() < 2 || !can_be_same_key(segments.back(), "{key}")) return std::nullopt;
-  route.path.erase(route.path.rfind("/" + segments.back()));
-  route.limit = 0;
-  return route;
-}
-
-// A route for one key in thousands is never taken in a short run.
-void add_widened_routes(const Design& design, std::vector<WorstCase>& cases) {
-  for (std::size_t i = 0; i < design.system.groups.size(); ++i)
-    for (const auto& setting : design.system.groups[i].settings) {
-      const std::optional<routes::Route> route = widened_route(setting);
-      if (!route) continue;
-      world::System system = design.system;
-      std::erase_if(system.groups[i].settings,
-                    [](const auto& other) { return widened_route(other).has_value(); });
-      system.groups[i].settings.emplace_back(setting.first, format_route(*route));
-      cases.push_back({with_system(design, system),
-                       "But " + wording::group(system.groups[i].name + "." + setting.first) +
-                           " is for one key, which short runs may miss. If all keys take it, this "
-                           "is no longer met. Give the case an endpoint of its own."});
-    }
 }
 
 // A page that counts its views is a write to its store, and a read to its user. A share of writes may mean either.
@@ -527,7 +497,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   if (const auto grown = with_grown_values(design, usual)) cases.push_back(*grown);
   add_endless_stock(design, measured, cases);
   add_spent_stocks(design, usual, cases);
-  add_widened_routes(design, cases);
+  cases.append_range(with_rare_routes(design, usual));
   add_other_mix(design, cases);
   return cases;
 }

@@ -526,6 +526,8 @@ const KnownDesign kKnownDesigns[] = {
     {"condition-tests-another-result", "", "its own result and one from its caller"},
     {"proxy-returns-before-its-registry", "survive", "only the node of `gw` is repaired"},
     {"two-exports-meet", "", "are sometimes under way at once"},
+    {"route-for-a-named-key", "", "is for one key"},
+    {"mirror-of-a-rare-request", "", "seldom meet the mirror"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
