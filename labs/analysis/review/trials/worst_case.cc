@@ -129,19 +129,26 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   return unsettled;
 }
 
-// These return the gap, which is empty if they have changed nothing.
-std::string take_branches(const Branches& branches, world::System& system) {
+// Leaves those steps with only that condition. Returns their list, in words.
+std::string set_conditions(const Branches& branches, const std::string& unless,
+                           world::System& system) {
   for (world::Group& group : system.groups)
     change_actions(group,
                    [&](handlers::Action& action, const std::string& handler, std::size_t position) {
                      if (!branches.contains({group.name, handler, position})) return;
                      action.above = action.up_to = std::nullopt;
-                     action.when = action.unless = "";
+                     action.when = "";
+                     action.unless = unless;
                    });
   std::vector<std::string> steps;
   for (const auto& [id, action] : branches) steps.push_back(describe_action(id, action));
-  if (steps.empty()) return "";
-  return "But short runs seldom or never reach " + strings::join_list(steps) +
+  return strings::join_list(steps);
+}
+
+// These return the gap, which is empty if they have changed nothing.
+std::string take_branches(const Branches& branches, world::System& system) {
+  if (branches.empty()) return "";
+  return "But short runs seldom or never reach " + set_conditions(branches, /*unless=*/"", system) +
          ". If that always runs, this is no longer met. Remove the condition to see why, or give "
          "the case an endpoint of its own.";
 }
@@ -425,32 +432,39 @@ void add_spent_stocks(const Design& design, const LoadResult& usual,
 }
 
 // A step whose condition holds today may be what cleans up, refills or releases.
-std::string skip_fading_branches(const Design& design, const ActionCounts& measured,
-                                 world::System& system) {
+Branches fading_branches(const Design& design, const ActionCounts& measured) {
   using enum handlers::Placeholder;
-  std::vector<std::string> steps;
-  for (world::Group& group : system.groups)
-    change_actions(
-        group, [&](handlers::Action& action, const std::string& handler, std::size_t position) {
-          const ActionId where{group.name, handler, position};
-          const double frequency = measured.of(where).frequency();
-          const bool can_change =
-              action.compares_result() ||
-              std::ranges::any_of(std::array{result, value, second, tick, id},
-                                  [&](auto placeholder) { return tests(action, placeholder); });
-          // The one key or user that it leaves out may be one in a million.
-          const bool has_unseen_exception = frequency == 1 && !action.unless.empty() &&
-                                            (tests(action, key) || tests(action, user));
-          if (action.is_work() || !(can_change || has_unseen_exception) || frequency == 0) return;
-          if (frequency < 1 && !(action.up_to && has_drifting_counter(design, measured))) return;
-          steps.push_back(describe_action(where, action));
-          action.above = action.up_to = std::nullopt;
-          action.when = "";
-          action.unless = kAlways;
-        });
-  if (steps.empty()) return "";
-  return "But the condition of " + strings::join_list(steps) +
-         " may stop holding, and then this is no longer met. Remove the condition.";
+  Branches fading;
+  for (const auto& [where, action] : varying_actions(design.system)) {
+    const double frequency = measured.of(where).frequency();
+    const bool can_change =
+        action.compares_result() ||
+        std::ranges::any_of(std::array{result, value, second, tick, id},
+                            [&](auto placeholder) { return tests(action, placeholder); });
+    // The one key or user that it leaves out may be one in a million.
+    const bool has_unseen_exception =
+        frequency == 1 && !action.unless.empty() && (tests(action, key) || tests(action, user));
+    if (action.is_work() || !(can_change || has_unseen_exception) || frequency == 0) continue;
+    if (frequency == 1 || (action.up_to && has_drifting_counter(design, measured)))
+      fading.emplace(where, action);
+  }
+  return fading;
+}
+
+// All together, and each alone, since one of them may be the cause of what another cleans up.
+void add_faded_branches(const Design& design, const Branches& fading,
+                        std::vector<WorstCase>& cases) {
+  const auto add = [&](const Branches& skipped, bool is_last) {
+    world::System system = design.system;
+    const std::string steps = set_conditions(skipped, /*unless=*/kAlways, system);
+    cases.push_back({with_system(design, system),
+                     "But the condition of " + steps +
+                         " may stop holding, and then this is no longer met. Remove the condition.",
+                     is_last});
+  };
+  if (!fading.empty()) add(fading, /*is_last=*/false);
+  for (const auto& branch : fading)
+    if (fading.size() > 1) add({branch}, /*is_last=*/true);
 }
 
 // A step that always runs may undo the harm of another, and an empty store makes reads cheap. So each of
@@ -484,9 +498,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   const ActionCounts& measured = usual.actions;
   std::vector<WorstCase> cases;
   add_later_states(design, usual, unsettled_branches(runner, design, measured), cases);
-  world::System idler = design.system;
-  if (const std::string gap = skip_fading_branches(design, measured, idler); !gap.empty())
-    cases.push_back({with_system(design, idler), gap});
+  add_faded_branches(design, fading_branches(design, measured), cases);
   world::System littered = design.system;
   if (const std::string gap = fill_caches(design, littered); !gap.empty())
     cases.push_back({.design = with_system(design, littered),

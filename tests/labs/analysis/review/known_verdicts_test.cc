@@ -528,6 +528,7 @@ const KnownDesign kKnownDesigns[] = {
     {"two-exports-meet", "", "are sometimes under way at once"},
     {"route-for-a-named-key", "", "is for one key"},
     {"mirror-of-a-rare-request", "", "seldom meet the mirror"},
+    {"two-fading-steps", "", "may stop holding"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
