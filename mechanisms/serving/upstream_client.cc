@@ -11,8 +11,6 @@
 namespace serving {
 namespace {
 
-constexpr std::string_view kBulkheadFull = "is not called: its bulkhead is full";
-
 // Whether a reply counts as a failure of its sender, as a breaker sees it.
 bool is_failure(Status status) {
   switch (status) {
@@ -198,7 +196,7 @@ void UpstreamClient::begin(Step& step, Call&& call) {
     case resilience::Bulkhead::Admission::rejected:
       sample(step, kBulkheadWait, 0);  // It has found the bulkhead full too.
       sample(step, metrics_->kept_back);
-      return end(step, it, failure(Status::unavailable, kBulkheadFull), core::kNobody);
+      return end(step, it, failure(Status::unavailable, kBulkheadIsFull), core::kNobody);
     case resilience::Bulkhead::Admission::waits: {
       std::optional<core::Duration> wait;
       if (settings_.bulkhead.by == resilience::BulkheadType::semaphore)
@@ -540,7 +538,7 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       if (call == nullptr || !bulkhead_.abandon(timer.key)) return;
       sample(step, kBulkheadWait, core::to_ms(step.now - call->second.began));
       sample(step, metrics_->kept_back);
-      return end(step, call, failure(Status::unavailable, kBulkheadFull), core::kNobody);
+      return end(step, call, failure(Status::unavailable, kBulkheadIsFull), core::kNobody);
     case UpstreamTimer::retry:
       if (call != nullptr) start_attempt(step, call);
       return;

@@ -7,8 +7,9 @@
 
 namespace serving {
 
-// The end of the reason that a call gets if a breaker does not let it through.
+// The end of the reason that a call gets if a breaker or a bulkhead does not let it through.
 inline constexpr std::string_view kBreakerIsOpen = "is not called: its circuit breaker is open";
+inline constexpr std::string_view kBulkheadIsFull = "is not called: its bulkhead is full";
 
 // A node with two upstreams reports each under its own metric names.
 struct UpstreamMetrics {

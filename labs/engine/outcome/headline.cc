@@ -6,6 +6,7 @@
 #include "labs/engine/outcome/summary.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
+#include "mechanisms/core/text.h"
 #include "mechanisms/serving/upstream_metrics.h"
 
 namespace outcome {
@@ -91,13 +92,19 @@ const NodeLoad* odd_one_out(const Outcome& outcome, const Connection& connection
 
 // "Node orders-1 is overloaded", without a period. Empty if no node of the group is.
 std::string overload_clause(const Outcome& outcome, const std::string& group) {
-  std::vector<std::string> names;
+  std::vector<const NodeLoad*> full;
   for (const NodeLoad& node : outcome.nodes)
-    if (node.group == group && node.is_overloaded()) names.push_back(node.name);
-  if (names.empty()) return "";
-  if (names.size() == 1 && std::ranges::count(outcome.nodes, group, &NodeLoad::group) > 1)
-    return "Node " + names.front() + " is overloaded";
-  return reason_clause('`' + group + "` is overloaded");
+    if (node.group == group && node.is_overloaded()) full.push_back(&node);
+  if (full.empty()) return "";
+  const NodeLoad& node = *full.front();
+  const bool is_alone =
+      full.size() == 1 && std::ranges::count(outcome.nodes, group, &NodeLoad::group) > 1;
+  // More workers or cores are no cure for these.
+  if (node.is_machine_full() && node.fullest != core::Resource::cpu)
+    return "The " + core::text(node.fullest) + " of " + (is_alone ? "node " + node.name : group) +
+           " is overloaded";
+  return is_alone ? "Node " + node.name + " is overloaded"
+                  : reason_clause('`' + group + "` is overloaded");
 }
 
 // `has_rejected`: the connection's breaker has made requests fail, whatever its state is now.
@@ -152,10 +159,11 @@ std::string cause_sentence(const Outcome& outcome, const std::string& group,
   if (blamed == nullptr) return reason.empty() ? "" : reason_clause(reason) + ".";
   // The reason is as old as its request, and the breaker may have closed since.
   if (reason.ends_with(serving::kBreakerIsOpen)) return connection_sentence(outcome, *blamed, true);
-  // A timeout says nothing about its cause, and a reason does not name the node.
-  const bool is_explained =
-      2 * requests.unknown > requests.failed && !overload_clause(outcome, blamed->callee).empty();
-  if (is_explained) return connection_sentence(outcome, *blamed);
+  // A timeout or a full bulkhead says nothing about its cause, and a reason does not name the node.
+  const bool is_vague_about_callee =
+      2 * requests.unknown > requests.failed || reason.ends_with(serving::kBulkheadIsFull);
+  if (is_vague_about_callee && !overload_clause(outcome, blamed->callee).empty())
+    return connection_sentence(outcome, *blamed);
   if (const NodeLoad* const node = odd_one_out(outcome, *blamed);
       node != nullptr && reason.starts_with('`' + node->group + '`'))
     return "Node " + node->name + reason.substr(node->group.size() + 2) + ".";
@@ -219,6 +227,10 @@ Story requests_story(const Outcome& outcome) {
   if (!are_all_alike && requests->failed + requests->overdue >= kFewFailures)
     story.harm += fellow_sufferers_sentence(outcome.endpoints, endpoint->name);
   story.cause = cause_sentence(outcome, most_failing_users(outcome), *requests);
+  // The other requests wait in that queue too.
+  if (const auto holdup = find_holdup(outcome, *requests);
+      holdup && holdup->place == Holdup::Place::queue)
+    story.spared.clear();
   story.health = std::max(Health::degraded, health_of(requests->failed_share()));
   return story;
 }
@@ -244,6 +256,10 @@ Story subscriptions_story(const Outcome& outcome) {
   Story story{.harm = subscription_sentence(*worst),
               .cause = cause_sentence(outcome, worst->subscriber, {}),
               .health = worst->health()};
+  for (const Connection& calls : outcome.connections)
+    if (story.cause.empty() && calls.caller == worst->subscriber &&
+        !overload_clause(outcome, calls.callee).empty())
+      story.cause = overload_clause(outcome, calls.callee) + ".";
   if (story.cause.empty() && worst->oldest_age >= kLongWait && !worst->always_fails() &&
       worst->processed < worst->published)
     story.cause = worst->processed == 0 ? "None are processed."

@@ -1,21 +1,28 @@
 #include "labs/engine/outcome/holdup.h"
 
 #include <algorithm>
+#include <cmath>
+#include <ranges>
 #include <set>
+
+#include "labs/text/format.h"
 
 namespace outcome {
 namespace {
 
-// A call that times out sooner than its callee usually answers has begun too late. Then the cause is an earlier
-// call, if that took most of the time of the requests that have failed. Null if there is none.
-const Connection* earlier_wait(const Outcome& outcome, const Connection& requests,
-                               const Connection& last) {
-  if (last.mean_failure_ms() >= last.mean_answer_ms().value_or(0)) return nullptr;
+// Such calls time out sooner than their callee usually answers, or have no time at all.
+bool begin_too_late(const Connection& calls) {
+  return calls.failure_ms == 0 || calls.mean_failure_ms() < calls.mean_answer_ms().value_or(0);
+}
+
+// Null if that group makes no other calls.
+const Connection* longest_calls_of(const Outcome& outcome, const std::string& caller,
+                                   const Connection* except = nullptr) {
   const Connection* longest = nullptr;
-  for (const Connection& other : outcome.connections)
-    if (other.caller == last.caller && &other != &last &&
-        other.waited_ms() > (longest != nullptr ? longest->waited_ms() : requests.failure_ms / 2))
-      longest = &other;
+  for (const Connection& calls : outcome.connections)
+    if (calls.caller == caller && &calls != except &&
+        (longest == nullptr || calls.waited_ms() > longest->waited_ms()))
+      longest = &calls;
   return longest;
 }
 
@@ -55,8 +62,15 @@ bool blames(const std::string& reason, const std::string& group) {
 }
 
 std::string Holdup::reason() const {
-  return "calls from `" + slow->caller + "` to `" + slow->callee + "` " +
-         (is_at_caller() ? "wait for " + slow->awaited : "use up the time");
+  constexpr double kNoticeableMs = 20;
+  const std::string caller = '`' + slow->caller + '`', callee = '`' + slow->callee + '`';
+  if (place != Place::queue)
+    return "calls from " + caller + " to " + callee +
+           (place == Place::pool ? " wait for " + slow->awaited : " use up the time");
+  const double usual_ms = slow->mean_answer_ms().value_or(0);
+  if (usual_ms < kNoticeableMs) return caller + " is overloaded";
+  return caller + " is overloaded, and its calls to " + callee + " take " +
+         strings::format_duration(std::chrono::milliseconds(std::lround(usual_ms)));
 }
 
 std::optional<Holdup> find_holdup(const Outcome& outcome, const Requests& requests) {
@@ -65,9 +79,18 @@ std::optional<Holdup> find_holdup(const Outcome& outcome, const Requests& reques
   if (path.empty()) return std::nullopt;
   const Connection& last = *path.back();
   if (last.is_breaker_open || has_overloaded_node(outcome, last.callee)) return std::nullopt;
-  if (last.mean_answer_ms() && last.held_ms > last.waited_ms() / 2) return Holdup{&last, &last};
-  const Connection* const earlier = earlier_wait(outcome, *path.front(), last);
-  return earlier != nullptr ? std::optional(Holdup{&last, earlier}) : std::nullopt;
+  using enum Holdup::Place;
+  if (last.mean_answer_ms() && last.held_ms > last.waited_ms() / 2)
+    return Holdup{pool, &last, &last};
+  if (!begin_too_late(last)) return std::nullopt;
+  const Connection& first = *path.front();
+  if (const Connection* const other = longest_calls_of(outcome, last.caller, &last);
+      other != nullptr && other->waited_ms() > first.failure_ms / 2)
+    return Holdup{earlier_call, &last, other};
+  for (const Connection* const calls : std::views::reverse(path))
+    if (calls != &first && has_overloaded_node(outcome, calls->caller))
+      return Holdup{queue, &last, longest_calls_of(outcome, calls->caller)};
+  return std::nullopt;
 }
 
 void correct_reasons(Outcome& outcome) {

@@ -14,13 +14,21 @@ std::string most_failing_users(const Outcome& outcome);
 // A reason quotes the group that it blames.
 bool blames(const std::string& reason, const std::string& group);
 
-// Both connections belong to the Outcome, and have the same caller.
+// Its connections belong to the Outcome.
 struct Holdup {
-  const Connection* failing;
-  // Where the time goes: an earlier call, or else `failing` itself, whose calls then wait for their turn.
-  const Connection* slow;
+  enum class Place : std::uint8_t {
+    pool,          // The calls of `slow` wait for their turn at their caller.
+    earlier_call,  // They come before the calls that fail.
+    queue,         // Requests wait at the overloaded caller of `slow`, which are its longest calls.
+  };
+  Place place{};
+  const Connection *failing = nullptr, *slow = nullptr;
 
-  bool is_at_caller() const { return slow == failing; }
+  const std::string& group() const {
+    return place == Place::earlier_call ? slow->callee : slow->caller;
+  }
+  // Whether the callee of the failing calls has no part in it.
+  bool clears_callee() const { return place != Place::queue || slow != failing; }
   std::string reason() const;  // "calls from `api` to `rates` wait for a bulkhead slot"
 };
 

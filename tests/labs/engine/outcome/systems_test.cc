@@ -268,6 +268,46 @@ TEST(Outcome, ALockIsNamedAndNotTheCallThatItDelays) {
   EXPECT_EQ(present(run).endpoint("pay").reason, "calls from `api` to `locks` use up the time");
 }
 
+TEST(Outcome, TheQueueOfACallerIsNamedAndNotTheCallThatItDelays) {
+  SystemRun run(users_of_api("rate = 200, request = { view = 4, report = 1 }") +
+                group("api", "service", 1,
+                      "on.view = [\"work 2ms\"]\non.report = [\"pdf.render\"]\n"
+                      "settings = { workers = 10, hold_workers = true }") +
+                group("pdf", "service", 1, "on.render = [\"wait 300ms\"]\nsettings.workers = 200"));
+  run.run_for(15s);
+  EXPECT_TRUE(said(run).contains("Api is overloaded, and its calls to pdf take 30")) << said(run);
+  EXPECT_FALSE(said(run).contains("unaffected")) << said(run);
+  EXPECT_TRUE(present(run).endpoint("report").reason.starts_with("`api` is overloaded"));
+  run.apply("crash pdf");
+  run.run_for(8s);
+  EXPECT_TRUE(said(run).contains("Pdf") || said(run).contains("to pdf")) << said(run);
+  EXPECT_FALSE(said(run).contains("overloaded")) << said(run);
+}
+
+TEST(Outcome, AnOverloadedGroupIsNamedAndNotItsBulkheadOrItsCallee) {
+  for (const std::string calls : {"25", "1000"}) {
+    SystemRun run(users_of_api("rate = 300") +
+                  group("api", "service", 1,
+                        "on.view = [\"stock.level\"]\nsettings.to.stock = { use_bulkhead = true, "
+                        "bulkhead.calls = " +
+                            calls + " }\nsettings.workers = 1000") +
+                  group("stock", "service", 1,
+                        "machine = \"small\"\non.level = [\"work 7ms\", \"db.get\"]\n"
+                        "settings.workers = 50") +
+                  group("db", "database", 1));
+    run.run_for(15s);
+    EXPECT_TRUE(said(run).ends_with("Stock is overloaded.")) << said(run);
+  }
+}
+
+TEST(Outcome, AFullDiskQueueIsNamed) {
+  SystemRun run(users_of_api("rate = 600, keys.count = 100000") +
+                group("api", "service", 2, "on.view = [\"db.get\"]") +
+                group("db", "database", 1, "data = \"600GB\"\nmachine.page_read = \"2ms\""));
+  run.run_for(8s);
+  EXPECT_TRUE(said(run).contains("The disk of db is overloaded")) << said(run);
+}
+
 TEST(Outcome, AFailingCalleeIsNamedAndNotASlowCallBeforeIt) {
   SystemRun run(
       users_of_api("rate = 50") +

@@ -464,22 +464,22 @@ class FrameBuilder {
                : "fails " + strings::format_count(std::round(failed_rate_)) + " calls/s";
   }
 
-  // Calls may fail at a callee that is well. The group where their time goes then shows the problem.
-  std::pair<std::string, Health> problem_of(const outcome::Holdup& holdup) const {
-    const outcome::Connection& slow = *holdup.slow;
-    if (group_.name != (holdup.is_at_caller() ? slow.caller : slow.callee))
-      return {"", Health::normal};
-    return {holdup.is_at_caller() ? "waits for " + slow.awaited
-                                  : "calls take " + charts::figure_text(slow.mean_wait_ms(), "ms"),
-            outcome::health_of(holdup.failing->failed_share())};
+  static std::string holdup_text(const outcome::Holdup& holdup) {
+    using enum outcome::Holdup::Place;
+    if (holdup.place == queue) return "overloaded";
+    if (holdup.place == pool) return "waits for " + holdup.slow->awaited;
+    return "calls take " + charts::figure_text(holdup.slow->mean_wait_ms(), "ms");
   }
 
+  // Calls may fail at a callee that is well. The group where their time goes then shows the problem.
   void add_problem(DrawnFrame& drawn) {
     auto [problem, health] = own_problem();
     const std::optional<outcome::Holdup> holdup = outcome::find_holdup(recent_, recent_.all);
-    const bool is_held_up = holdup && problem.empty() && !problem_of(*holdup).first.empty();
-    if (is_held_up) std::tie(problem, health) = problem_of(*holdup);
-    const bool is_excused = holdup && holdup->failing->callee == group_.name;
+    const bool is_held_up = holdup && holdup->group() == group_.name;
+    if (is_held_up) health = std::max(health, outcome::health_of(holdup->failing->failed_share()));
+    if (is_held_up && problem.empty()) problem = holdup_text(*holdup);
+    const bool is_excused =
+        holdup && holdup->clears_callee() && holdup->failing->callee == group_.name;
     const bool is_cause = is_held_up || (incoming_ > outgoing_ && !is_excused);
     drawn.health = is_cause ? std::max(incoming_, health) : health;
     // An open frame shows a lesser problem on the node that has it.
