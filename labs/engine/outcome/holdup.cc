@@ -61,20 +61,26 @@ bool blames(const std::string& reason, const std::string& group) {
   return reason.contains('`' + group + '`');
 }
 
-std::string Holdup::reason() const {
+bool Holdup::has_slow_callee() const {
   constexpr double kNoticeableMs = 20;
+  return place == Place::earlier_call ||
+         (place == Place::queue && slow->mean_answer_ms() >= kNoticeableMs);
+}
+
+std::string Holdup::reason() const {
   const std::string caller = '`' + slow->caller + '`', callee = '`' + slow->callee + '`';
   if (place != Place::queue)
     return "calls from " + caller + " to " + callee +
            (place == Place::pool ? " wait for " + slow->awaited : " use up the time");
-  const double usual_ms = slow->mean_answer_ms().value_or(0);
-  if (usual_ms < kNoticeableMs) return caller + " is overloaded";
+  if (!has_slow_callee()) return caller + " is overloaded";
   return caller + " is overloaded, and its calls to " + callee + " take " +
-         strings::format_duration(std::chrono::milliseconds(std::lround(usual_ms)));
+         strings::format_duration(std::chrono::milliseconds(std::lround(*slow->mean_answer_ms())));
 }
 
 std::optional<Holdup> find_holdup(const Outcome& outcome, const Requests& requests) {
-  if (2 * requests.unknown <= requests.failed) return std::nullopt;
+  // A request counts when it is made, and a call when it ends. So calls may fail in a stretch whose requests do not.
+  if (requests.offered() == 0 || (requests.failed > 0 && 2 * requests.unknown <= requests.failed))
+    return std::nullopt;
   const std::vector<const Connection*> path = failing_path(outcome, most_failing_users(outcome));
   if (path.empty()) return std::nullopt;
   const Connection& last = *path.back();

@@ -27,12 +27,11 @@ struct Holdup {
   const std::string& group() const {
     return place == Place::earlier_call ? slow->callee : slow->caller;
   }
-  // Whether the callee of the failing calls has no part in it.
-  bool clears_callee() const { return place != Place::queue || slow != failing; }
-  std::string reason() const;  // "calls from `api` to `rates` wait for a bulkhead slot"
+  bool has_slow_callee() const;  // Whether the callee of `slow` takes long enough to be named.
+  std::string reason() const;    // "calls from `api` to `rates` wait for a bulkhead slot"
 };
 
-// Nullopt unless most of those requests time out, and the last callee on the failing path is not to blame.
+// Nullopt if most of the failed requests have had an answer, or if the last callee on the failing path is to blame.
 std::optional<Holdup> find_holdup(const Outcome& outcome, const Requests& requests);
 
 // A node only knows which of its calls has timed out. This replaces each reason that blames the wrong callee.

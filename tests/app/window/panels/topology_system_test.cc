@@ -181,9 +181,11 @@ TEST(SystemStage, ALockTakesTheBlameForTheCallThatItDelays) {
 { name = "api", kind = "service", settings.workers = 100, on.pay = "locks.acquire {key}; bank.charge" },
 { name = "bank", kind = "service", settings.workers = 200, on.charge = "wait 100ms" },
 { name = "locks", kind = "coordination", count = 3 }])"));
-  scene.run_for(20s);
+  for (int second = 1; second <= 20; ++second) {
+    scene.run_for(1s);
+    EXPECT_EQ(scene.frame("bank").health, Health::normal) << second;
+  }
   ASSERT_NE(scene.line("api", "bank").health, Health::normal);
-  EXPECT_EQ(scene.frame("bank").health, Health::normal);
   EXPECT_NE(scene.line("api", "locks").health, Health::normal);
   EXPECT_NE(scene.frame("locks").health, Health::normal);
   EXPECT_TRUE(scene.frame("locks").status.starts_with("calls take")) << scene.frame("locks").status;
@@ -198,6 +200,17 @@ TEST(SystemStage, ACallerTakesTheBlameForItsFullBulkhead) {
   ASSERT_NE(scene.line("api", "rates").health, Health::normal);
   EXPECT_EQ(scene.frame("rates").health, Health::normal);
   EXPECT_EQ(scene.frame("api").status, "waits for a bulkhead slot");
+}
+
+TEST(SystemStage, ACallerTakesTheBlameForItsQueue) {
+  StageScene scene(session_of(R"(group = [
+{ kind = "users", to = ["api"], settings.rate = 50 },
+{ name = "api", kind = "service", on.report = "pdf.render", settings = { workers = 10, hold_workers = true } },
+{ name = "pdf", kind = "service", settings.workers = 200, on.render = "wait 300ms" }])"));
+  scene.run_for(10s);
+  EXPECT_EQ(scene.frame("api").health, Health::failing);
+  EXPECT_EQ(scene.frame("pdf").health, Health::degraded);
+  EXPECT_TRUE(scene.frame("pdf").status.starts_with("calls take 30")) << scene.frame("pdf").status;
 }
 
 TEST(SystemStage, AGroupWithASlowNetworkHasOneChipAndTakesTheBlame) {

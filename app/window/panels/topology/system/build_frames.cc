@@ -459,28 +459,37 @@ class FrameBuilder {
 
   std::string failing_calls_text() const {
     if (breaker_ != core::BreakerViewState::closed) return breaker_text(breaker_);
+    if (std::round(failed_rate_) == 1) return "fails 1 call/s";
     return failed_rate_ < 0.5
                ? "calls to it fail"
                : "fails " + strings::format_count(std::round(failed_rate_)) + " calls/s";
   }
 
-  static std::string holdup_text(const outcome::Holdup& holdup) {
-    using enum outcome::Holdup::Place;
-    if (holdup.place == queue) return "overloaded";
-    if (holdup.place == pool) return "waits for " + holdup.slow->awaited;
-    return "calls take " + charts::figure_text(holdup.slow->mean_wait_ms(), "ms");
+  // Calls may fail at a callee that is well. The groups where their time goes then show the problem.
+  std::pair<std::string, Health> part_in(const outcome::Holdup& holdup) const {
+    const outcome::Connection& slow = *holdup.slow;
+    const Health health = holdup.group() == group_.name
+                              ? outcome::health_of(holdup.failing->failed_share())
+                              : Health::degraded;
+    if (slow.callee == group_.name && holdup.has_slow_callee())
+      return {"calls take " +
+                  charts::figure_text(slow.mean_answer_ms().value_or(slow.mean_wait_ms()), "ms"),
+              health};
+    if (holdup.group() != group_.name) return {"", Health::normal};
+    const bool is_queue = holdup.place == outcome::Holdup::Place::queue;
+    return {is_queue ? "overloaded" : "waits for " + slow.awaited, health};
   }
 
-  // Calls may fail at a callee that is well. The group where their time goes then shows the problem.
   void add_problem(DrawnFrame& drawn) {
     auto [problem, health] = own_problem();
-    const std::optional<outcome::Holdup> holdup = outcome::find_holdup(recent_, recent_.all);
-    const bool is_held_up = holdup && holdup->group() == group_.name;
-    if (is_held_up) health = std::max(health, outcome::health_of(holdup->failing->failed_share()));
-    if (is_held_up && problem.empty()) problem = holdup_text(*holdup);
-    const bool is_excused =
-        holdup && holdup->clears_callee() && holdup->failing->callee == group_.name;
-    const bool is_cause = is_held_up || (incoming_ > outgoing_ && !is_excused);
+    bool is_cause = incoming_ > outgoing_;
+    if (const auto holdup = outcome::find_holdup(recent_, recent_.all)) {
+      const auto [part, harm] = part_in(*holdup);
+      if (holdup->failing->callee == group_.name) incoming_ = harm;
+      is_cause = !part.empty() || incoming_ > outgoing_;
+      if (problem.empty()) problem = part;
+      health = std::max(health, harm);
+    }
     drawn.health = is_cause ? std::max(incoming_, health) : health;
     // An open frame shows a lesser problem on the node that has it.
     const bool is_jammed =
