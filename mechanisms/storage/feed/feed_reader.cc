@@ -99,6 +99,7 @@ std::optional<FeedReader::News> FeedReader::on_batch(core::Step& step, core::Nod
   for (const storage::FeedEntry& entry : m.entries) {
     news.progress.marks.push_back(Mark::of(entry.change));
     if (state_.add(from, news.progress.marks.back())) news.entries.push_back(entry);
+    if (!entry.change.outbox.empty() && state_.has_forgotten(entry.change)) continue;
     for (const storage::OutboxMessage& message : entry.change.outbox) {
       if (!state_.add_message(message.id)) continue;
       news.progress.messages.push_back(message.id);

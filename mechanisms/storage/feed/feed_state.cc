@@ -35,8 +35,11 @@ bool FeedState::add(core::NodeId source, const Mark& mark) {
       latest.sources.insert(source);
     return false;
   }
-  deleted_keys_.erase(latest.deletion);
-  latest = {.version = mark.version, .fingerprint = mark.fingerprint, .sources = {source}};
+  deleted_keys_.erase(std::exchange(latest.deletion, 0));
+  latest.version = mark.version;
+  latest.fingerprint = mark.fingerprint;
+  latest.sources = {source};
+  if (mark.is_copy) latest.skipped = std::max(latest.skipped, mark.version);
   if (mark.fingerprint != 0) return true;
   latest.deletion = ++deletions_;
   deleted_keys_[deletions_] = mark.key;
@@ -47,8 +50,17 @@ bool FeedState::add(core::NodeId source, const Mark& mark) {
 
 bool FeedState::add_message(std::uint64_t id) {
   if (older_messages_.contains(id) || !messages_.insert(id).second) return false;
-  if (messages_.size() == kMaxMessages) older_messages_ = std::exchange(messages_, {});
+  if (messages_.size() < kMaxMessages) return true;
+  older_messages_ = std::exchange(messages_, {});
+  for (auto& [key, latest] : keys_) latest.forgotten = std::exchange(latest.aging, latest.version);
   return true;
+}
+
+// Where all replicas have one order, a later write of a key is read only after the earlier ones.
+bool FeedState::has_forgotten(const storage::Change& change) const {
+  const auto known = keys_.find(change.key);
+  return change.origin == storage::Origin::ordered && known != keys_.end() &&
+         change.version > known->second.skipped && change.version <= known->second.forgotten;
 }
 
 void FeedState::apply(const FeedProgress& progress) {

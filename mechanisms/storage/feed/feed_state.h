@@ -40,6 +40,8 @@ class FeedState {
   // Returns whether it was news.
   bool add(core::NodeId source, const Mark& mark);
   bool add_message(std::uint64_t id);
+  // Whether it has had the messages of that change so long ago that it no longer knows their IDs.
+  bool has_forgotten(const storage::Change& change) const;
   void apply(const FeedProgress& progress);
 
   FIELDS(FeedState, cursors_, keys_, deleted_keys_, deletions_, messages_, older_messages_)
@@ -51,7 +53,10 @@ class FeedState {
     std::uint64_t fingerprint{};
     std::set<core::NodeId> sources{};  // Those whose logs have come as far as this change.
     std::uint64_t deletion{};          // Its number in `deleted_keys_`; 0: it is none.
-    FIELDS(LatestChange, version, fingerprint, sources, deletion)
+    storage::Version skipped{};        // A snapshot has hidden some writes up to this one.
+    // The key's version when `messages_` was begun, and when `older_messages_` was.
+    storage::Version aging{}, forgotten{};
+    FIELDS(LatestChange, version, fingerprint, sources, deletion, skipped, aging, forgotten)
   };
 
   Cursors cursors_;
