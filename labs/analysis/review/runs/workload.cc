@@ -106,6 +106,19 @@ std::vector<world::Group*> active_users(world::System& system) {
   return active.empty() ? all : active;
 }
 
+// By Little's law, between any one node of the users and one shard. The slowest calls may all be those.
+double most_open_calls(const outcome::Outcome& outcome, const outcome::Connection& calls) {
+  double waited_ms = calls.waited_ms();
+  if (const outcome::Requests* const requests = outcome.requests_of(calls.caller);
+      requests != nullptr && requests->answered() > 0 && !calls.legs.empty()) {
+    const auto most =
+        static_cast<double>(std::ranges::max(calls.legs, {}, &outcome::Leg::calls).calls);
+    waited_ms =
+        std::min(waited_ms, most * std::max(*requests->percentile_ms(0.99), calls.mean_wait_ms()));
+  }
+  return waited_ms / core::to_ms(outcome.until - outcome.from);
+}
+
 }  // namespace
 
 world::System system_with_data(const Design& design) {
@@ -170,9 +183,7 @@ std::string gap_in_sessions(const Design& design, const outcome::Outcome& outcom
     if (users == nullptr || callee == nullptr || !is_users(*users) ||
         callee->kind->library == nullptr)
       continue;
-    const auto callers = std::ranges::count(outcome.nodes, users->name, &outcome::NodeLoad::group);
-    const double open = calls.waited_ms() / core::to_ms(outcome.until - outcome.from) /
-                        static_cast<double>(callers) / static_cast<double>(callee->cluster_count());
+    const double open = most_open_calls(outcome, calls);
     for (const core::SettingInfo& setting : callee->kind->library->settings) {
       const std::string name = world::connection_prefix(callee->name) + setting.name;
       const bool is_lifted =

@@ -416,7 +416,6 @@ const KnownDesign kKnownDesigns[] = {
     {"job-needs-a-late-node", "", "all of `warehouse`"},
     {"tags-share-their-values", "", "writes back `tag:{value}`"},
     {"timer-has-no-tenant", "load", "before anything resets"},
-    {"quota-of-a-few-owners", "load", "before anything resets"},
     {"counter-serves-as-a-lock", "", "leaves `busy` behind"},
     {"report-passes-its-own-deadline", "load latency", "raise `bi.deadline`"},
     {"keys-take-room-too", "budget", "for storage"},
@@ -529,6 +528,8 @@ const KnownDesign kKnownDesigns[] = {
     {"route-for-a-named-key", "", "is for one key"},
     {"mirror-of-a-rare-request", "", "seldom meet the mirror"},
     {"two-fading-steps", "", "may stop holding"},
+    {"hot-shard-takes-the-sessions", "", "users.to.db.max_sessions"},
+    {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
