@@ -342,18 +342,23 @@ std::optional<BlindSpot> stale_cache(const world::System& system, Consistency re
     if (!read.reads() || read.timing != DataUse::Timing::awaited || cache == nullptr ||
         !has_caches({.groups = {*cache}}))
       continue;
-    // Users drop their copy of what they write. But a slow answer may fill it after they have seen a newer one.
-    if (is_users(*cache) && required == Consistency::read_your_writes) continue;
+    const bool has_fresh_store =
+        read.store != nullptr && (guarantees(*read.store, core::Property::linearizable) ||
+                                  (read.store->kind->has_local_store && read.store->copies() == 1));
+    // Users drop their copy of what they write. But a slow answer may fill it after they have seen a newer one,
+    // and so may the answer to another user, whom a service has read for in another session.
+    if (is_users(*cache) && required == Consistency::read_your_writes &&
+        (has_fresh_store ||
+         (read.store != nullptr && read.path.size() == 1 && read.store->kind->has_local_store)))
+      continue;
     // The store has a write before the cache does, which a read that goes there can tell.
     const auto bypasses_it = [&](const DataUse& use) {
       return (use.writes() || (use.shapes_answer && required != Consistency::read_your_writes)) &&
              use.meets(read) && use.service != cache;
     };
     // All writes pass this one node. It may still fill itself from a copy that lags, since it ends any session.
-    if (is_cache(*cache) && cache == read.service && cache->count == 1 && read.store != nullptr &&
-        std::ranges::none_of(uses, bypasses_it) &&
-        (guarantees(*read.store, core::Property::linearizable) ||
-         (read.store->kind->has_local_store && read.store->copies() == 1)))
+    if (is_cache(*cache) && cache == read.service && cache->count == 1 && has_fresh_store &&
+        std::ranges::none_of(uses, bypasses_it))
       continue;
     const auto changes_it = [&](const DataUse& write) {
       return write.writes() && write.meets(read) && write.can_change() &&

@@ -530,6 +530,7 @@ const KnownDesign kKnownDesigns[] = {
     {"two-fading-steps", "", "may stop holding"},
     {"hot-shard-takes-the-sessions", "", "users.to.db.max_sessions"},
     {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
+    {"own-cache-behind-a-service", "", "`users` keeps an old"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
