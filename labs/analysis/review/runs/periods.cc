@@ -247,10 +247,12 @@ core::Duration longest_patience(const world::System& system) {
 }
 
 Period quota_period(const world::System& system) {
+  // Of any queue of requests. The other periods of a cache are lifetimes.
+  constexpr std::string_view kRateLimitPeriod = "limit.period";
   Period longest;
   for (const OwnSetting& own : own_settings(system, core::LateEffect::period))
-    if (own.group->kind->works && !is_cache(*own.group) && own.callee == nullptr &&
-        own.time() > longest.length)
+    if (own.group->kind->works && (!is_cache(*own.group) || own.name == kRateLimitPeriod) &&
+        own.callee == nullptr && own.time() > longest.length)
       longest = {own.group->name, own.name, own.time()};
   return longest;
 }

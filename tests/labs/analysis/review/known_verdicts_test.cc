@@ -416,6 +416,7 @@ const KnownDesign kKnownDesigns[] = {
     {"job-needs-a-late-node", "", "all of `warehouse`"},
     {"tags-share-their-values", "", "writes back `tag:{value}`"},
     {"timer-has-no-tenant", "load", "before anything resets"},
+    {"quota-of-a-few-owners", "load", "before anything resets"},
     {"counter-serves-as-a-lock", "", "leaves `busy` behind"},
     {"report-passes-its-own-deadline", "load latency", "raise `bi.deadline`"},
     {"keys-take-room-too", "budget", "for storage"},
@@ -531,6 +532,7 @@ const KnownDesign kKnownDesigns[] = {
     {"hot-shard-takes-the-sessions", "", "users.to.db.max_sessions"},
     {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
     {"own-cache-behind-a-service", "", "`users` keeps an old"},
+    {"quota-of-a-cache", "", "`cdn.limit.period`"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
