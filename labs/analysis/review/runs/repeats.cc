@@ -46,11 +46,14 @@ bool is_retried(const Hop& hop, const std::vector<OwnSetting>& settings) {
 }
 
 // A get may be sent twice, although the handler that it reaches may write.
-bool is_hedged(const std::vector<Hop>& path, std::size_t index) {
+bool is_hedged(const world::System& system, const std::vector<Hop>& path, std::size_t index) {
   const Hop& hop = path[index];
-  return index + 1 < path.size() && path[index + 1].request == handlers::kRead &&
-         hop.caller != nullptr && hop.callee != nullptr &&
-         has_any_setting(*hop.caller, *hop.callee, kHedging);
+  if (index + 1 == path.size() || path[index + 1].request != handlers::kRead ||
+      hop.caller == nullptr || hop.callee == nullptr)
+    return false;
+  const world::Group* const sidecar = world::sidecar_of(system, *hop.caller);
+  return has_any_setting(*hop.caller, *hop.callee, kHedging) ||
+         (sidecar != nullptr && has_any_setting(*sidecar, *hop.callee, kHedging));
 }
 
 }  // namespace
@@ -61,7 +64,7 @@ std::vector<std::size_t> repeats_of(const world::System& system, const std::vect
   for (std::size_t i = 0; i < path.size(); ++i)
     if (!path[i].is_awaited || path[i].is_manifold || is_retried(path[i], settings) ||
         is_retried_by_sidecar(system, path[i]) || is_retried_unnoticed(path[i]) ||
-        is_hedged(path, i))
+        is_hedged(system, path, i))
       lengths.push_back(i + 1);
   return lengths;
 }
