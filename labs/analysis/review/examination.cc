@@ -168,7 +168,7 @@ const std::vector<Examination::Variant>& Examination::worst_cases() {
   for (const WorstCase& worst : worst_cases_of(runner_, design_, usual())) {
     auto variant = worst.design ? std::make_unique<Examination>(runner_, *worst.design) : nullptr;
     if (variant != nullptr && worst.is_last) variant->worst_cases_.emplace();
-    variants.push_back({std::move(variant), worst.gap, worst.is_only_for_misses});
+    variants.push_back({std::move(variant), worst.gap, worst.is_only_for_misses, worst.only_topic});
   }
   return worst_cases_.emplace(std::move(variants));
 }

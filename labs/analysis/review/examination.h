@@ -41,6 +41,7 @@ class Examination {
     std::unique_ptr<Examination> examination{};  // Null if it cannot be run.
     std::string gap{};
     bool is_only_for_misses = false;
+    std::optional<Topic> only_topic{};  // It says nothing about the other requirements.
   };
   const std::vector<Variant>& worst_cases();
   // The other runs have the highest peak, and each new version from the start. These are for the rest of the time.

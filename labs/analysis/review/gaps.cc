@@ -433,7 +433,8 @@ Doubt gap_in_seeds(Examination& examination, Topic topic) {
 
 // Empty if each of those variants of the design meets the requirement too.
 Doubt gap_in_variants(const std::vector<Examination::Variant>& variants, Topic topic) {
-  for (const auto& [variant, gap, is_only_for_misses] : variants) {
+  for (const auto& [variant, gap, is_only_for_misses, only_topic] : variants) {
+    if (only_topic.value_or(topic) != topic) continue;
     if (variant == nullptr) return {gap};
     const Verdict verdict = judge(*variant, topic).verdict;
     if (verdict.status == Status::not_measured && !is_only_for_misses) return {gap, verdict.run};

@@ -495,7 +495,8 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
 
 // Unlike a worst case, each of these really happens. So its verdict is that of the design.
 Judgment judge_other_occasions(Examination& examination, Topic topic, Judgment worst) {
-  for (const auto& [variant, occasion, _] : examination.other_occasions()) {
+  for (const auto& [variant, occasion, is_only_for_misses, only_topic] :
+       examination.other_occasions()) {
     Judgment other = judge(*variant, topic);
     other.verdict.sentence += " " + occasion;
     if (other.verdict.status == Status::missed) return other;

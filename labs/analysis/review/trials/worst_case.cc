@@ -153,6 +153,29 @@ std::string take_branches(const Branches& branches, world::System& system) {
          "the case an endpoint of its own.";
 }
 
+// At its real rate, such a step finds its cache cold, and one miss can break a rule about lag.
+void add_cold_branches(const Design& design, const Branches& branches,
+                       std::vector<WorstCase>& cases) {
+  if (!std::ranges::contains(design.requirements.rules, world::Rule::Type::max_lag,
+                             &world::Rule::type))
+    return;
+  for (const auto& [id, action] : branches) {
+    if (action.via.empty()) continue;
+    world::System system = design.system;
+    const std::string step = set_conditions({{id, action}}, /*unless=*/"", system);
+    for (const Period& ttl : cache_lifetimes(design.system))
+      if (ttl.group == action.via)
+        change_settings(*std::ranges::find(system.groups, ttl.group, &world::Group::name),
+                        {{ttl.setting, "100ms"}});
+    cases.push_back({.design = with_system(design, system),
+                     .gap = "But short runs seldom reach " + step +
+                            ", which may then miss its cache. Make a miss faster, or allow a "
+                            "longer lag.",
+                     .is_last = true,
+                     .only_topic = Topic::rules});
+  }
+}
+
 std::string hasten_deferred_work(world::System& system) {
   constexpr core::Duration kSoon = std::chrono::seconds(1);
   std::vector<std::string> names;
@@ -497,7 +520,9 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
                                       const LoadResult& usual) {
   const ActionCounts& measured = usual.actions;
   std::vector<WorstCase> cases;
-  add_later_states(design, usual, unsettled_branches(runner, design, measured), cases);
+  const Branches unsettled = unsettled_branches(runner, design, measured);
+  add_later_states(design, usual, unsettled, cases);
+  add_cold_branches(design, unsettled, cases);
   add_faded_branches(design, fading_branches(design, measured), cases);
   world::System littered = design.system;
   if (const std::string gap = fill_caches(design, littered); !gap.empty())

@@ -12,6 +12,7 @@ struct WorstCase {
   bool is_last = false;  // It has no worst cases of its own, since those are among the others.
   // What its runs leave out is left out on purpose, or is a gap of the design itself.
   bool is_only_for_misses = false;
+  std::optional<Topic> only_topic{};  // It says nothing about the other requirements.
 };
 // Empty if the trial has seen the design as it will always be.
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,

@@ -533,6 +533,7 @@ const KnownDesign kKnownDesigns[] = {
     {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
     {"own-cache-behind-a-service", "", "`users` keeps an old"},
     {"quota-of-a-cache", "", "`cdn.limit.period`"},
+    {"rare-step-finds-a-cold-cache", "", "may then miss its cache"},
     {"sidecar-hedges-a-counted-read", "", "changes `views` again"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
