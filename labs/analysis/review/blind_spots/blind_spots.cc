@@ -415,6 +415,22 @@ std::optional<BlindSpot> doubt_about_renewal(const world::System& system, const 
   return std::nullopt;
 }
 
+// A scan by a routing table leaves out the shards that do not answer in time, unless it is told not to.
+std::optional<BlindSpot> partial_scan(const DataUse& use) {
+  const Hop& hop = use.path.back();
+  if (use.function != Function::scan || use.is_in_transaction() ||
+      !use.store->contract.offer.has_routing_table)
+    return std::nullopt;
+  const std::string scatter = world::connection_prefix(hop.callee->name) + "scatter.";
+  if (has_any_setting(*hop.caller, scatter + "partial=false") &&
+      (setting_of(*hop.caller, scatter + "min_share").empty() ||
+       number_of(*hop.caller, scatter + "min_share") == 1))
+    return std::nullopt;
+  return spot_at(use, "leaves out the rows of a shard that does not answer",
+                 "Set " + wording::group(hop.caller->name + "." + scatter + "partial=false") +
+                     ", and let it wait for all shards.");
+}
+
 std::optional<BlindSpot> doubt_about_read(const world::System& system, const DataUses& uses,
                                           const DataUse& use, Consistency required) {
   const std::string store = wording::group(use.action.group);
@@ -462,7 +478,7 @@ std::optional<BlindSpot> doubt_about_read(const world::System& system, const Dat
                           !guarantees(*use.store, core::Property::linearizable))))
     return spot_at(use, "searches " + store + ", and such results are not checked in full",
                    "Use a `get`, or a `scan` within a transaction.");
-  return std::nullopt;
+  return partial_scan(use);
 }
 
 // A search uses only the first few keys, so it may never take such a route.

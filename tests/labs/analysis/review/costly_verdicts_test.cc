@@ -481,6 +481,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"poison-makes-dead-letters", "", "may fail in all their attempts"},
     {"rare-step-has-no-retry", "", "If that always runs"},
     {"poison-is-retried-abroad", "", "for traffic. But ever more messages"},
+    {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
+    {"quota-of-a-cache", "", "`cdn.limit.period`"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

@@ -530,11 +530,11 @@ const KnownDesign kKnownDesigns[] = {
     {"mirror-of-a-rare-request", "", "seldom meet the mirror"},
     {"two-fading-steps", "", "may stop holding"},
     {"hot-shard-takes-the-sessions", "", "users.to.db.max_sessions"},
-    {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
     {"own-cache-behind-a-service", "", "`users` keeps an old"},
-    {"quota-of-a-cache", "", "`cdn.limit.period`"},
     {"rare-step-finds-a-cold-cache", "", "may then miss its cache"},
     {"sidecar-hedges-a-counted-read", "", "changes `views` again"},
+    {"scan-leaves-out-a-shard", "", "`api.to.db.scatter.partial=false`"},
+    {"scan-waits-for-all-shards", "", ""},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
