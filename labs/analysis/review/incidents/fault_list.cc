@@ -348,6 +348,11 @@ std::vector<Fault> every_fault(const world::World& world, FaultType type) {
          ++second)
       if (second->target == first->target) faults.push_back(overlap(world, *first, *second));
   }
+  // Two groups may stand in for each other, and keep one key on different nodes.
+  for (auto first = deaths.begin(); type == FaultType::two_nodes_die && first != deaths.end();
+       ++first)
+    for (auto second = first + 1; second != deaths.end() && faults.size() < kMaxFaults; ++second)
+      if (second->target != first->target) faults.push_back(overlap(world, *first, *second));
   return faults;
 }
 

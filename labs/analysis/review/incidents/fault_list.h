@@ -23,7 +23,7 @@ std::vector<Fault> faults_of(const world::World& world, FaultType type,
 // Also one for each other node that may hold other data, as far as its role does not tell.
 std::vector<Fault> distinct_faults(const world::World& world, FaultType type,
                                    const outcome::Outcome& calm);
-// For each node, each link, or each pair within a group, up to some thousands. Empty for a group or a place.
+// For each node, each link, or each pair of nodes, up to some thousands. Empty for a group or a place.
 std::vector<Fault> every_fault(const world::World& world, FaultType type);
 
 Fault with_victim(const world::World& world, Fault fault, core::NodeId node);

@@ -53,9 +53,11 @@ void add_worst_victims(Runner& runner, const Baseline& baseline, FaultType type,
     return is_listed(fault) || std::ranges::count(faults, fault.title, &Fault::title) == 0;
   });
   if (events == 0 || others.empty()) return;
-  // If not all are affordable, it takes a random sample.
-  std::ranges::sort(others, {}, [](const Fault& fault) {
-    return std::pair(core::derive_seed(0, fault.command), fault.title);
+  // If not all are affordable, it takes a random sample. Pairs within a group come first.
+  std::ranges::sort(others, {}, [&](const Fault& fault) {
+    const bool spans_groups =
+        group_of(baseline.warm->system(), fault.victims.front()).name != fault.target;
+    return std::tuple(spans_groups, core::derive_seed(0, fault.command), fault.title);
   });
   const auto affordable =
       static_cast<std::size_t>(events) / (1000 + watch_first_seconds(baseline, others[0]).events);

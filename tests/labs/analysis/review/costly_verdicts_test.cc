@@ -483,6 +483,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"poison-is-retried-abroad", "", "for traffic. But ever more messages"},
     {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
     {"quota-of-a-cache", "", "`cdn.limit.period`"},
+    {"two-providers-lose-their-shard", "survive", "then a node of `b` dies"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
