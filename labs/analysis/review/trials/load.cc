@@ -166,7 +166,11 @@ void add_expiry_under_load(Experiment experiment, const Design& design, core::Du
   whole.occasion += ", once cached values expire";
   whole.point.holds = !fails_for_certain(whole);
   keep_higher_traffic(whole.usage, all.usage);
-  add_stretch(all, std::move(whole), design);
+  // With a shortened TTL, it has too many misses to judge the latency by. Their real share is then computed.
+  const bool is_shortened = cache_lifetimes(whole.system) != cache_lifetimes(design.system);
+  if (is_shortened && whole.point.holds && !is_good(whole.point, design))
+    all.has_untried_expiry = true;
+  else add_stretch(all, std::move(whole), design);
 }
 
 // When a popular value expires, all requests for it miss until the first has its answer. Connections and

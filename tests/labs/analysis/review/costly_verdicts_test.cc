@@ -484,6 +484,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"distant-users-lack-sessions", "", "users.to.db.max_sessions"},
     {"quota-of-a-cache", "", "`cdn.limit.period`"},
     {"two-providers-lose-their-shard", "survive", "then a node of `b` dies"},
+    {"values-live-for-a-day", "", ""},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
