@@ -79,6 +79,14 @@ std::optional<BlindSpot> ambiguous_key(const DataUses& uses) {
   return std::nullopt;
 }
 
+// A step's counts do not tell who has called it.
+bool is_shared_with_timer(const DataUses& uses, const ActionId& step) {
+  std::set<bool> is_for_users;
+  for (const DataUse& use : uses)
+    if (use.step == step) is_for_users.insert(is_users(*use.origin));
+  return is_for_users.size() > 1;
+}
+
 }  // namespace
 
 std::set<std::string> unusual_keys_of(const world::Group& users) {
@@ -116,6 +124,7 @@ std::optional<BlindSpot> unusual_key(const world::System& system,
 
 std::optional<BlindSpot> one_sided_branch(const world::System& system, const ActionCounts& counts) {
   if (const auto spot = nested_conditions(system)) return spot;
+  const DataUses uses = trace_data(system);
   for (const auto& [id, action] : varying_actions(system)) {
     const ActionCount count = counts.of(id);
     if (!action.is_conditional() || action.is_work() || count.reached == 0) continue;
@@ -125,6 +134,10 @@ std::optional<BlindSpot> one_sided_branch(const world::System& system, const Act
           std::string("those runs never ") + (count.begun == 0 ? "reach " : "skip ") +
               describe_action(id, action),
           "Try it with a condition that changes within a hundred requests to the first few keys."};
+    if (is_shared_with_timer(uses, id))
+      return BlindSpot{id.group,
+                       "perhaps only a timer has taken one side of " + describe_action(id, action),
+                       "Give that timer an endpoint of its own."};
   }
   return std::nullopt;
 }

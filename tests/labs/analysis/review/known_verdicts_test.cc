@@ -535,6 +535,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sidecar-hedges-a-counted-read", "", "changes `views` again"},
     {"scan-leaves-out-a-shard", "", "`api.to.db.scatter.partial=false`"},
     {"scan-waits-for-all-shards", "", ""},
+    {"probe-takes-the-other-branch", "", "only a timer has taken"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
