@@ -229,7 +229,8 @@ std::string gap_in_number_ranges(const Design& design, const LoadResult& usual) 
 
 std::string gap_in_amounts(const DataUses& uses) {
   for (const DataUse& use : uses) {
-    if (use.action.limit && mentions(use.value, "{") && !use.has_new_keys())
+    const bool rises = mentions(use.value, "{second}") || mentions(use.value, "{tick}");
+    if (use.action.limit && mentions(use.value, "{") && (rises || !use.has_new_keys()))
       return "But it is not known how fast " + describe_action(use.step, use.action) +
              " uses up its limit. Try it with a fixed amount.";
   }

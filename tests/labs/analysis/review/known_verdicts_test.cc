@@ -536,6 +536,7 @@ const KnownDesign kKnownDesigns[] = {
     {"scan-leaves-out-a-shard", "", "`api.to.db.scatter.partial=false`"},
     {"scan-waits-for-all-shards", "", ""},
     {"probe-takes-the-other-branch", "", "only a timer has taken"},
+    {"amount-rises-with-time", "", "uses up its limit"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
