@@ -161,6 +161,11 @@ bool limit_keys_and_users(world::System& system, double most) {
       if (is_users(users) && number_of(users, setting) > most)
         has_changed |=
             change_settings(users, {{std::string(setting), std::to_string(std::lround(most))}});
+  // A range of keys would now end past the last one.
+  for (world::Group& users : system.groups)
+    for (const std::string_view list : controls_of(users).named_keys)
+      if (has_changed && mentions(setting_of(users, list), ".."))
+        change_settings(users, {{std::string(list), ""}});
   return has_changed;
 }
 
