@@ -8,6 +8,7 @@
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/variants/branches.h"
 #include "labs/analysis/review/variants/rare_routes.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -75,7 +76,18 @@ bool runs_once_per_key(const DataUses& uses, const ActionId& where,
          });
 }
 
-using Branches = std::map<ActionId, handlers::Action>;
+// Such as `when {result}=5` after an `add`. Each key passes that number once, and many keys do so late.
+bool awaits_count(const Design& design, const ActionId& where, const handlers::Action& action) {
+  const std::string_view condition = action.when;
+  if (double number = 0; !condition.starts_with("{result}=") ||
+                         !core::parse(condition.substr(condition.find('=') + 1), number))
+    return false;
+  return std::ranges::any_of(trace_data(design.system), [&](const DataUse& count) {
+    return count.step.group == where.group && count.step.handler == where.handler &&
+           count.step.position < where.position && count.function == core::Function::add &&
+           !count.has_new_keys();
+  });
+}
 
 // A timer changes other keys in each of its runs, and no trial has a week of those.
 bool reads_what_timer_sweeps(const DataUses& uses, const ActionId& step) {
@@ -103,7 +115,7 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
         (count.begun >= kEnough && runs_once_per_key(trace_data(design.system), where, action)))
       continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
-                      !tests(action, id) &&
+                      !tests(action, id) && !awaits_count(design, where, action) &&
                       !(action.compares_result() && has_drifting_counter(design, measured));
     // A value may be a result that was passed on.
     if (is_settled && (action.compares_result() || tests(action, result) || tests(action, value))) {
@@ -118,31 +130,19 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
       is_settled = false;
     if (!is_settled) unsettled.emplace(where, action);
   }
-  // A cleanup that always ran would cover for the other steps. It gets its turn in the worst case of this one.
+  return unsettled;
+}
+
+// A cleanup that always ran would cover for the other steps.
+Branches without_cleanups(Branches branches) {
   const auto cleans_up = [](const auto& entry) {
     return entry.second.operation == name_of(core::Function::del) ||
            std::ranges::any_of(entry.second.arguments, [](const std::string& word) {
              return word.starts_with('-') || word == name_of(core::Function::del);
            });
   };
-  if (!std::ranges::all_of(unsettled, cleans_up)) std::erase_if(unsettled, cleans_up);
-  return unsettled;
-}
-
-// Leaves those steps with only that condition. Returns their list, in words.
-std::string set_conditions(const Branches& branches, const std::string& unless,
-                           world::System& system) {
-  for (world::Group& group : system.groups)
-    change_actions(group,
-                   [&](handlers::Action& action, const std::string& handler, std::size_t position) {
-                     if (!branches.contains({group.name, handler, position})) return;
-                     action.above = action.up_to = std::nullopt;
-                     action.when = "";
-                     action.unless = unless;
-                   });
-  std::vector<std::string> steps;
-  for (const auto& [id, action] : branches) steps.push_back(describe_action(id, action));
-  return strings::join_list(steps);
+  if (!std::ranges::all_of(branches, cleans_up)) std::erase_if(branches, cleans_up);
+  return branches;
 }
 
 // These return the gap, which is empty if they have changed nothing.
@@ -151,29 +151,6 @@ std::string take_branches(const Branches& branches, world::System& system) {
   return "But short runs seldom or never reach " + set_conditions(branches, /*unless=*/"", system) +
          ". If that always runs, this is no longer met. Remove the condition to see why, or give "
          "the case an endpoint of its own.";
-}
-
-// At its real rate, such a step finds its cache cold, and one miss can break a rule about lag.
-void add_cold_branches(const Design& design, const Branches& branches,
-                       std::vector<WorstCase>& cases) {
-  if (!std::ranges::contains(design.requirements.rules, world::Rule::Type::max_lag,
-                             &world::Rule::type))
-    return;
-  for (const auto& [id, action] : branches) {
-    if (action.via.empty()) continue;
-    world::System system = design.system;
-    const std::string step = set_conditions({{id, action}}, /*unless=*/"", system);
-    for (const Period& ttl : cache_lifetimes(design.system))
-      if (ttl.group == action.via)
-        change_settings(*std::ranges::find(system.groups, ttl.group, &world::Group::name),
-                        {{ttl.setting, "100ms"}});
-    cases.push_back({.design = with_system(design, system),
-                     .gap = "But short runs seldom reach " + step +
-                            ", which may then miss its cache. Make a miss faster, or allow a "
-                            "longer lag.",
-                     .is_last = true,
-                     .only_topic = Topic::rules});
-  }
 }
 
 std::string hasten_deferred_work(world::System& system) {
@@ -465,10 +442,10 @@ Branches fading_branches(const Design& design, const ActionCounts& measured) {
         std::ranges::any_of(std::array{result, value, second, tick, id},
                             [&](auto placeholder) { return tests(action, placeholder); });
     // The one key or user that it leaves out may be one in a million.
-    const bool has_unseen_exception =
-        frequency == 1 && !action.unless.empty() && (tests(action, key) || tests(action, user));
+    const bool has_unseen_exception = frequency == 1 && (tests(action, key) || tests(action, user));
     if (action.is_work() || !(can_change || has_unseen_exception) || frequency == 0) continue;
-    if (frequency == 1 || (action.up_to && has_drifting_counter(design, measured)))
+    if (frequency == 1 || awaits_count(design, where, action) ||
+        (action.up_to && has_drifting_counter(design, measured)))
       fading.emplace(where, action);
   }
   return fading;
@@ -508,7 +485,7 @@ void add_later_states(const Design& design, const LoadResult& usual, const Branc
     if (!gap.empty() && std::ranges::count(cases, gap, &WorstCase::gap) == 0)
       cases.push_back({with_system(design, system), gap, is_last});
   };
-  add(branches, /*empties_stores=*/true, /*is_last=*/false);
+  add(without_cleanups(branches), /*empties_stores=*/true, /*is_last=*/false);
   for (const auto& branch : branches) add({branch}, /*empties_stores=*/false, /*is_last=*/true);
   add({}, /*empties_stores=*/true, /*is_last=*/true);
   add({}, /*empties_stores=*/false, /*is_last=*/true);
@@ -522,7 +499,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   std::vector<WorstCase> cases;
   const Branches unsettled = unsettled_branches(runner, design, measured);
   add_later_states(design, usual, unsettled, cases);
-  add_cold_branches(design, unsettled, cases);
+  if (const auto slowest = with_slowest_path(design, unsettled)) cases.push_back(*slowest);
   add_faded_branches(design, fading_branches(design, measured), cases);
   world::System littered = design.system;
   if (const std::string gap = fill_caches(design, littered); !gap.empty())
