@@ -7,6 +7,9 @@
 //   2. If the store orders its writes, each is passed on once, and those of one key in their order.
 //      A reader that is very far behind, or can reach only replicas that have skipped some, gets the
 //      latest alone.
+//   3. The messages of an outbox are known by their IDs for at least 50,000 more. After that, the version of
+//      their change tells, if the store orders its writes. That misses a message in one case: all that time, the
+//      reader could reach only replicas whose snapshot had hidden the write, which left the value as it was.
 #pragma once
 #include "mechanisms/core/step.h"
 #include "mechanisms/storage/feed/feed_state.h"
