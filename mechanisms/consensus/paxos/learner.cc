@@ -1,5 +1,6 @@
 // How a server learns chosen commands (section 2.3), including those it missed, and the snapshots
 // that replace the start of the log.
+#include "mechanisms/consensus/large_values.h"
 #include "mechanisms/consensus/paxos/paxos.h"
 
 namespace paxos {
@@ -44,8 +45,10 @@ bool Server::send_chosen(Step& step, core::NodeId to, const Fetch& m) {
   if (m.first > log_.base()) {
     Chosen reply{.first = m.first, .proposals = {}};
     for (Index i = m.first; i <= chosen_ && reply.proposals.size() < settings_.max_batch_entries;
-         ++i)
-      reply.proposals.push_back(log_.at(i));
+         ++i) {
+      const auto& command = reply.proposals.emplace_back(log_.at(i)).command;
+      if (command && core::unheld_size(command->bytes()) > 0) break;  // One large value is enough.
+    }
     step.send(to, reply);
     return m.first + reply.proposals.size() > chosen_;
   }
@@ -53,8 +56,7 @@ bool Server::send_chosen(Step& step, core::NodeId to, const Fetch& m) {
   const auto& state = snapshot_.state;
   const std::uint64_t offset =
       m.snapshot == snapshot_.index ? std::min<std::uint64_t>(m.offset, state.size()) : 0;
-  const std::uint64_t end =
-      std::min<std::uint64_t>(offset + settings_.snapshot_chunk, state.size());
+  const std::uint64_t end = consensus::end_of_chunk(state, offset, settings_.snapshot_chunk);
   SnapshotChunk piece{.index = snapshot_.index,
                       .offset = offset,
                       .last = end == state.size(),

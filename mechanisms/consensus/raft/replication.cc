@@ -1,5 +1,6 @@
 // Log replication (section 5.3) and the commit rule (section 5.4.2).
 #include "mechanisms/consensus/raft/raft.h"
+#include "mechanisms/core/containers/sized_value.h"
 
 namespace raft {
 
@@ -64,6 +65,8 @@ void Server::send_entries(Step& step, core::NodeId to, Progress& progress, std::
     if (m.entries.size() >= at_most || bytes >= settings_.max_batch_bytes) break;
     m.entries.push_back(log_.at(i));
     bytes += size_of(m.entries.back());
+    if (const auto* command = std::get_if<core::Packed>(&m.entries.back().payload))
+      bytes += core::unheld_size(command->bytes());
   }
   if (!m.entries.empty()) progress.in_flight.push_back(progress.next + m.entries.size() - 1);
   // Optimistic: if the message is lost, the next heartbeat detects it.

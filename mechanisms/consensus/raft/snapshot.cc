@@ -1,4 +1,5 @@
 // Log compaction: section 7. Snapshots are sent in chunks that can be resumed.
+#include "mechanisms/consensus/large_values.h"
 #include "mechanisms/consensus/raft/raft.h"
 
 namespace raft {
@@ -47,7 +48,7 @@ void Server::send_snapshot(Step& step, core::NodeId to, Progress& progress) {
   const auto& leader = std::get<Leader>(role_);
   const auto& state = snapshot_.state;
   const std::uint64_t end =
-      std::min<std::uint64_t>(progress.offset + settings_.snapshot_chunk, state.size());
+      consensus::end_of_chunk(state, progress.offset, settings_.snapshot_chunk);
   InstallSnapshot m{.term = term_,
                     .index = snapshot_.index,
                     .index_term = snapshot_.term,

@@ -485,6 +485,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"quota-of-a-cache", "", "`cdn.limit.period`"},
     {"two-providers-lose-their-shard", "survive", "then a node of `b` dies"},
     {"values-live-for-a-day", "", ""},
+    {"large-values-on-paxos", "", ""},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

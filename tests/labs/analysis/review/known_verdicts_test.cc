@@ -543,6 +543,7 @@ const KnownDesign kKnownDesigns[] = {
     {"probe-takes-the-other-branch", "", "only a timer has taken"},
     {"amount-rises-with-time", "", "uses up its limit"},
     {"hot-range-of-many-keys", "", "If that always runs"},
+    {"large-values-on-raft", "", ""},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
