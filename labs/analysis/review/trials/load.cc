@@ -166,8 +166,14 @@ void add_expiry_under_load(Experiment experiment, const Design& design, core::Du
   whole.occasion += ", once cached values expire";
   whole.point.holds = !fails_for_certain(whole);
   keep_higher_traffic(whole.usage, all.usage);
-  // With a shortened TTL, it has too many misses to judge the latency by. Their real share is then computed.
-  const bool is_shortened = cache_lifetimes(whole.system) != cache_lifetimes(design.system);
+  // If only shortened TTLs have ended, it has too many misses to judge the latency by. Their real share is then computed.
+  const auto has_really_ended = [&](const Period& ttl) {
+    return ttl.length > all.usage.length && ttl.length <= length &&
+           std::ranges::contains(cache_lifetimes(design.system), ttl);
+  };
+  const std::vector<Period> ttls = cache_lifetimes(whole.system);
+  const bool is_shortened =
+      ttls != cache_lifetimes(design.system) && std::ranges::none_of(ttls, has_really_ended);
   if (is_shortened && whole.point.holds && !is_good(whole.point, design))
     all.has_untried_expiry = true;
   else add_stretch(all, std::move(whole), design);

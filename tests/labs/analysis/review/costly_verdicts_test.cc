@@ -486,6 +486,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"two-providers-lose-their-shard", "survive", "then a node of `b` dies"},
     {"values-live-for-a-day", "", ""},
     {"large-values-on-paxos", "", ""},
+    {"short-ttl-beside-a-long-one", "latency", "p99 is"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
