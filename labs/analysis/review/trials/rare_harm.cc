@@ -281,9 +281,10 @@ class RareHarm {
   Doubt add_overlaps(const Experiment& ready, const RareEndpoint& endpoint, double rate,
                      double length) {
     const double earlier = std::exchange(under_way_, under_way_ + rate * length);
-    for (int count = 2;; ++count) {
+    const double negligible = tolerated_share(design_) / 10;
+    for (int count = 2; chance_of_overlap(under_way_, count) > negligible; ++count) {
       const double share = chance_of_overlap(under_way_, count) - chance_of_overlap(earlier, count);
-      if (share < tolerated_share(design_) / 10) return {};
+      if (share < negligible) continue;
       Experiment experiment = ready;
       const std::optional<LoadResult> during =
           send_under_load(experiment, design_, endpoint, from_seconds(length), count);
@@ -296,6 +297,7 @@ class RareHarm {
                     "workers of their own.",
                 during->point.run};
     }
+    return {};
   }
 
   // The request is done. But it may have changed what others find, or have left work for a timer.
