@@ -76,8 +76,6 @@ Doubt gap_in_earlier_repair(const Baseline& baseline, const Fault& fault) {
   run_lightly_for(experiment, baseline.patience);
   experiment.give(earlier.repair);
   run_lightly_for(experiment, 1min);
-  if (Experiment calm = experiment; wait_out(calm, baseline, calm.now(), {}).recovery != 0s)
-    return {};
   const core::Time began = experiment.now();
   inject(experiment, fault);
   const Impact impact = wait_out(experiment, baseline, began, {});
