@@ -161,9 +161,12 @@ Table load_table(const Reviewed& reviewed) {
     Cell tail = latency(point.tail_ms);
     if (point.holds && point.is_rough && std::isfinite(point.tail_ms) && point.tail_error > 0.15)
       tail.text = range_of_tail(point, reviewed.design);
+    // The broker of a subscriber that falls behind may be full in the end, and then refuse messages.
+    const std::string served =
+        (point.behind.empty() ? "" : "at most ") + wording::rate(point.served);
     table.rows.push_back(
         {{wording::rate(point.rate)},
-         figure(is_unsettled ? "not all" : wording::rate(point.served), point.load_run),
+         figure(is_unsettled ? "not all" : served, point.load_run),
          latency(point.median_ms),
          tail,
          point.busiest.empty() ? Cell{} : figure(busiest, point.load_run),

@@ -573,6 +573,19 @@ TEST(LoadTable, HasNoFiguresForAQueueThatStillGrows) {
   EXPECT_EQ(row.at(3).text, "rising");
 }
 
+// Once the queue is full, it refuses what the users publish.
+TEST(LoadTable, DoesNotPromiseTheRateOfASystemWhoseSubscriberFallsBehind) {
+  const Design design = small_design(
+      "",
+      api("on.order = 'q.publish placed'") +
+          service("mail", "count = 1, on.'q.placed' = 'wait 20ms', settings.workers = 1") +
+          "{ name = 'q', kind = 'queue' }",
+      {});
+  const reports::Row row =
+      reports::detail_tables({.design = design, .report = quick_review(design)}).back().rows.at(0);
+  EXPECT_EQ(row.at(1).text, "at most 100/s");
+}
+
 TEST(LoadTable, TellsARateLimitFromAQueueThatGrows) {
   const Design design = small_design("",
                                      api("on.view = 'work 1ms', settings = { rate_limit = true, "
