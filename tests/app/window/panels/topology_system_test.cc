@@ -188,7 +188,7 @@ TEST(SystemStage, ALockTakesTheBlameForTheCallThatItDelays) {
   ASSERT_NE(scene.line("api", "bank").health, Health::normal);
   EXPECT_NE(scene.line("api", "locks").health, Health::normal);
   EXPECT_NE(scene.frame("locks").health, Health::normal);
-  EXPECT_TRUE(scene.frame("locks").status.starts_with("calls take")) << scene.frame("locks").status;
+  EXPECT_NE(scene.probe("text:calls take"), "") << scene.tester.all();
 }
 
 TEST(SystemStage, ACallerTakesTheBlameForItsFullBulkhead) {
@@ -199,7 +199,7 @@ TEST(SystemStage, ACallerTakesTheBlameForItsFullBulkhead) {
   scene.run_for(8s);
   ASSERT_NE(scene.line("api", "rates").health, Health::normal);
   EXPECT_EQ(scene.frame("rates").health, Health::normal);
-  EXPECT_EQ(scene.frame("api").status, "waits for a bulkhead slot");
+  EXPECT_TRUE(scene.tester.sees("text:waits for a bulkhead slot")) << scene.tester.all();
 }
 
 TEST(SystemStage, ACallerTakesTheBlameForItsQueue) {

@@ -488,6 +488,7 @@ class FrameBuilder {
       if (holdup->failing->callee == group_.name) incoming_ = harm;
       is_cause = !part.empty() || incoming_ > outgoing_;
       if (problem.empty()) problem = part;
+      if (frame_.is_open && !part.empty()) drawn.note = part;
       health = std::max(health, harm);
     }
     drawn.health = is_cause ? std::max(incoming_, health) : health;
