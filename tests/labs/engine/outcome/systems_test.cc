@@ -300,6 +300,16 @@ TEST(Outcome, AnOverloadedGroupIsNamedAndNotItsBulkheadOrItsCallee) {
   }
 }
 
+TEST(Outcome, TheOverloadedCalleeOfASlowSubscriberIsNamed) {
+  SystemRun run(users_of_api("rate = 200") +
+                group("api", "service", 1, "on.post = [\"events.publish posted\"]") +
+                group("events", "broker", 3) +
+                group("indexer", "service", 1, "on.\"events.posted\" = [\"search.add\"]") +
+                group("search", "service", 1, "on.add = [\"work 10ms\"]\nsettings.workers = 1"));
+  run.run_for(15s);
+  EXPECT_TRUE(said(run).contains("Search is overloaded.")) << said(run);
+}
+
 TEST(Outcome, AFullDiskQueueIsNamed) {
   SystemRun run(users_of_api("rate = 600, keys.count = 100000") +
                 group("api", "service", 2, "on.view = [\"db.get\"]") +
