@@ -9,6 +9,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/variants/branches.h"
+#include "labs/analysis/review/variants/failing_checks.h"
 #include "labs/analysis/review/variants/rare_routes.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -377,11 +378,7 @@ void add_endless_stock(const Design& design, const ActionCounts& measured,
                              "stock to see why.";
                    });
   if (gap.empty()) return;
-  Design unchecked = with_system(design, system);
-  // Those about stored values are what the checks are for.
-  std::erase_if(unchecked.requirements.rules,
-                [](const world::Rule& rule) { return rule.type != world::Rule::Type::max_lag; });
-  cases.push_back({unchecked, gap});
+  cases.push_back({without_rules_about_values(with_system(design, system)), gap});
 }
 
 // The seconds until the initial number of the hottest key that this step takes from is used up.
@@ -411,12 +408,8 @@ void add_spent_stocks(const Design& design, const LoadResult& usual,
       world::System system = design.system;
       std::ranges::find(system.groups, store, &world::Group::name)->preload_value =
           core::text(left);
-      Design spent = with_system(design, system);
-      std::erase_if(spent.requirements.rules, [](const world::Rule& rule) {
-        return rule.type != world::Rule::Type::max_lag;
-      });
       cases.push_back(
-          {.design = spent,
+          {.design = without_rules_about_values(with_system(design, system)),
            .gap = "But within a month, " + describe_action(take->step, take->action) +
                   " may use up what " + wording::group(store) +
                   " starts with, and then this is no longer met. Set its `preload_value` to " +
@@ -493,6 +486,12 @@ void add_later_states(const Design& design, const LoadResult& usual, const Branc
 
 }  // namespace
 
+Design without_rules_about_values(Design design) {
+  std::erase_if(design.requirements.rules,
+                [](const world::Rule& rule) { return rule.type != world::Rule::Type::max_lag; });
+  return design;
+}
+
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
                                       const LoadResult& usual) {
   const ActionCounts& measured = usual.actions;
@@ -511,6 +510,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   if (const auto grown = with_grown_values(design, usual)) cases.push_back(*grown);
   add_endless_stock(design, measured, cases);
   add_spent_stocks(design, usual, cases);
+  cases.append_range(with_failing_checks(design));
   cases.append_range(with_rare_routes(design, usual));
   add_other_mix(design, cases);
   return cases;

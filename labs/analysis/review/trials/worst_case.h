@@ -14,6 +14,9 @@ struct WorstCase {
   bool is_only_for_misses = false;
   std::optional<Topic> only_topic{};  // It says nothing about the other requirements.
 };
+// For a variant that changes the checks or the stocks on which those rules rest.
+Design without_rules_about_values(Design design);
+
 // Empty if the trial has seen the design as it will always be.
 std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
                                       const LoadResult& usual);

@@ -544,6 +544,9 @@ const KnownDesign kKnownDesigns[] = {
     {"amount-rises-with-time", "", "uses up its limit"},
     {"hot-range-of-many-keys", "", "If that always runs"},
     {"large-values-on-raft", "", ""},
+    {"account-runs-dry", "", "may decline all requests"},
+    {"refunds-flood-once-seats-are-gone", "", "may decline all requests"},
+    {"refunds-are-quick", "", ""},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
