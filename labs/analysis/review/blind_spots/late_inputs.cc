@@ -25,6 +25,22 @@ std::string gap_in_initial_data(const world::System& system) {
   return "";
 }
 
+// No run is long enough for the time to pass a stored number, or to become a long wait.
+std::string gap_in_times_as_numbers(const world::System& system) {
+  const auto compares_time = [](const std::string& statement, const std::string& operand) {
+    return (statement == core::name_of(transactions::Op::require) ||
+            statement == core::name_of(transactions::Op::at)) &&
+           (mentions(operand, "{second}") || mentions(operand, "{tick}"));
+  };
+  for (const DataUse& use : trace_data(system))
+    if (use.is_in_transaction() &&
+        std::ranges::adjacent_find(use.action.arguments, compares_time) !=
+            use.action.arguments.end())
+      return "But " + describe_action(use.step, use.action) +
+             " may act differently once more time has passed. Try it with a fixed number.";
+  return "";
+}
+
 std::string gap_in_lists_of_keys(const LoadResult& soak) {
   for (const world::Group& users : soak.system.groups)
     for (const std::string_view list : controls_of(users).named_keys)
@@ -61,6 +77,7 @@ std::string gap_in_chances(const Design& design, const LoadResult& soak) {
 
 std::string gap_in_inputs(const Design& design, const LoadResult& soak) {
   std::string gap = gap_in_initial_data(design.system);
+  if (gap.empty()) gap = gap_in_times_as_numbers(design.system);
   if (gap.empty()) gap = gap_in_lists_of_keys(soak);
   if (gap.empty()) gap = gap_in_chances(design, soak);
   return gap;

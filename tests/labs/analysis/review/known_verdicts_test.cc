@@ -547,6 +547,7 @@ const KnownDesign kKnownDesigns[] = {
     {"account-runs-dry", "", "may decline all requests"},
     {"refunds-flood-once-seats-are-gone", "", "may decline all requests"},
     {"refunds-are-quick", "", ""},
+    {"reset-needs-a-licence", "", "once more time has passed"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
