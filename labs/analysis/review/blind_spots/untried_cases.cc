@@ -79,6 +79,37 @@ std::optional<BlindSpot> ambiguous_key(const DataUses& uses) {
   return std::nullopt;
 }
 
+// A salted key is stored under other keys, which only a connection with the same settings finds.
+bool salt_differently(const DataUse& one, const DataUse& other) {
+  const auto salting = [](const Hop& hop, const std::string& name) {
+    return setting_of(*hop.caller, world::connection_prefix(hop.callee->name) + "salt." + name);
+  };
+  const auto differs = [&](const std::string& name) {
+    return salting(one.path.back(), name) != salting(other.path.back(), name);
+  };
+  return one.store != nullptr && one.store->contract.offer.has_routing_table &&
+         (differs("keys") || differs("salts") || differs("combine"));
+}
+
+// Two steps may name one key and mean two, or the other way around. A search seldom has that key or that moment.
+std::optional<BlindSpot> mistaken_key(const DataUses& uses) {
+  for (const DataUse& use : uses)
+    for (const DataUse& write : uses) {
+      if (!write.writes() || write.step == use.step || !write.meets(use)) continue;
+      if (salt_differently(use, write))
+        return spot_at(use,
+                       "does not salt the keys of " + wording::group(use.store->name) + " as " +
+                           wording::group(write.service->name) + " does",
+                       "Give both connections the same `salt`.");
+      if (use.function == core::Function::create && mentions(use.key, "{tick}") &&
+          write.timing == DataUse::Timing::timer && write.request != use.request &&
+          write.function != core::Function::del)
+        return spot_at(use, "may find " + wording::group(use.key) + " taken by another timer",
+                       "Give each timer a key of its own.");
+    }
+  return std::nullopt;
+}
+
 // A step's counts do not tell who has called it.
 bool is_shared_with_timer(const DataUses& uses, const ActionId& step) {
   std::set<bool> is_for_users;
@@ -103,6 +134,7 @@ std::optional<BlindSpot> unusual_key(const world::System& system,
                                      const std::vector<world::Rule>& rules) {
   const DataUses uses = trace_data(system);
   if (const auto spot = ambiguous_key(uses)) return spot;
+  if (const auto spot = mistaken_key(uses)) return spot;
   std::set<std::string> patterns;
   for (const DataUse& use : uses) patterns.insert(use.searches() ? use.key + "{item}" : use.key);
   for (const world::Rule& rule : rules)

@@ -548,6 +548,8 @@ const KnownDesign kKnownDesigns[] = {
     {"refunds-flood-once-seats-are-gone", "", "may decline all requests"},
     {"refunds-are-quick", "", ""},
     {"reset-needs-a-licence", "", "once more time has passed"},
+    {"only-the-writer-salts", "", "the same `salt`"},
+    {"two-timers-claim-one-tick", "", "taken by another timer"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
