@@ -432,6 +432,8 @@ double count_keys(const std::set<const world::Group*>& groups) {
   std::set<std::string> named;
   double regional = 0;
   for (const world::Group* users : groups) {
+    // A preset mix may insert new keys.
+    if (!has_all_settings(*users, controls_of(*users).own_mix)) return kCountless;
     const double count = number_of(*users, controls_of(*users).key_count);
     const std::size_t digits = std::to_string(std::lround(count) - 1).size();
     if (has_regional_keys(*users)) regional += key_count_of(*users);

@@ -550,6 +550,7 @@ const KnownDesign kKnownDesigns[] = {
     {"reset-needs-a-licence", "", "once more time has passed"},
     {"only-the-writer-salts", "", "the same `salt`"},
     {"two-timers-claim-one-tick", "", "taken by another timer"},
+    {"users-insert-more-seats", "", "without any check"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
