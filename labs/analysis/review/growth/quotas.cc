@@ -233,6 +233,12 @@ std::string gap_in_amounts(const DataUses& uses) {
     if (use.action.limit && mentions(use.value, "{") && (rises || !use.has_new_keys()))
       return "But it is not known how fast " + describe_action(use.step, use.action) +
              " uses up its limit. Try it with a fixed amount.";
+    for (const DataUse& other : uses)
+      if (use.action.limit && !use.has_new_keys() && other.function == core::Function::add &&
+          other.meets(use) && other.amount() > 0 &&
+          (use.amount() == 0 || mentions(other.value, "{")))
+        return "But it is not known how fast " + describe_action(other.step, other.action) +
+               " uses up the limit of another step. Give it that limit too, and a fixed amount.";
   }
   return gap_in_slots(uses);
 }

@@ -551,6 +551,8 @@ const KnownDesign kKnownDesigns[] = {
     {"only-the-writer-salts", "", "the same `salt`"},
     {"two-timers-claim-one-tick", "", "taken by another timer"},
     {"users-insert-more-seats", "", "without any check"},
+    {"quota-is-checked-then-charged", "", "the limit of another step"},
+    {"another-step-charges-a-price", "", "the limit of another step"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
