@@ -323,8 +323,8 @@ void subtract_initial_count(Inflow& inflow) {
       inflow.lifetime < kCountless)
     return;
   double used = 0;
-  core::parse(initial_value(*write.store, write.key == "{key}" ? "k0" : write.key).value_or(""),
-              used);
+  const bool is_any = mentions(write.key, "{") && can_be_same_key(write.key, "{key}");
+  core::parse(initial_value(*write.store, is_any ? "k0" : write.key).value_or(""), used);
   inflow.quota = std::max(0.0, inflow.quota - used / write.amount());
 }
 

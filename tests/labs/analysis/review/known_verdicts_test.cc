@@ -553,6 +553,7 @@ const KnownDesign kKnownDesigns[] = {
     {"users-insert-more-seats", "", "without any check"},
     {"quota-is-checked-then-charged", "", "the limit of another step"},
     {"another-step-charges-a-price", "", "the limit of another step"},
+    {"quota-of-a-user-starts-nearly-used", "load", "is used up after 100 min"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
