@@ -21,6 +21,17 @@ bool has_undo(const DataUses& uses, std::size_t request) {
   });
 }
 
+// Its request deletes after the check what it has written before.
+bool comes_before_cleanup(const DataUses& uses, const DataUse& check) {
+  for (const DataUse& write : uses)
+    for (const DataUse& cleanup : uses)
+      if (write.writes() && write.step != check.step && write.precedes(check) &&
+          check.precedes(cleanup) && cleanup.step != check.step && cleanup.meets(write) &&
+          (cleanup.function == core::Function::del || cleanup.amount() < 0))
+        return true;
+  return false;
+}
+
 void make_it_fail(handlers::Action& check) {
   if (check.operation == name_of(core::Function::create)) check.arguments = {"sold-out", "1"};
   else
@@ -33,7 +44,8 @@ std::vector<WorstCase> with_failing_checks(const Design& design) {
   const DataUses uses = trace_data(design.system);
   std::map<ActionId, handlers::Action> checks;
   for (const DataUse& use : uses)
-    if (may_come_to_fail(uses, use) && has_undo(uses, use.request))
+    if (may_come_to_fail(uses, use) &&
+        (has_undo(uses, use.request) || comes_before_cleanup(uses, use)))
       checks.emplace(use.step, use.action);
   std::vector<WorstCase> cases;
   for (const auto& [id, check] : checks) {
@@ -44,8 +56,8 @@ std::vector<WorstCase> with_failing_checks(const Design& design) {
                    });
     cases.push_back({.design = without_rules_about_values(with_system(design, system)),
                      .gap = "But one day " + describe_action(id, check) +
-                            " may decline all requests. Their earlier steps are then undone, and "
-                            "this is no longer met. Check first, or make the undo cheaper.",
+                            " may decline all requests after their earlier steps, and then this "
+                            "is no longer met. Check first, or give those steps a cheap `undo`.",
                      .is_last = true,
                      .is_only_for_misses = true});
   }
