@@ -64,26 +64,40 @@ Doubt gap_in_slow_election(const Baseline& baseline, const Fault& fault, core::D
           experiment.evidence(fault.title + ", and the election is slow", began + 1500ms)};
 }
 
-// A node that has been repaired may be no spare for a long time: its callers avoid it, or it never rejoins.
-// So a peer of the victim dies and returns a minute before the fault.
-Doubt gap_in_earlier_repair(const Baseline& baseline, const Fault& fault) {
-  Experiment experiment = *baseline.warm;
-  const Nodes peers = peers_of(experiment.system(), fault.victims[0]);
+// What is repaired just before that fault: a peer of its node, or another place that has leaders.
+std::optional<Fault> earlier_fault(const world::World& world, const Fault& fault) {
+  if (fault.type == FaultType::zone_lost || fault.type == FaultType::region_lost)
+    for (const Fault& place : faults_of(world, fault.type))
+      if (place.target != fault.target && !leaders_among(world, place.victims).empty())
+        return place;
+  if (fault.type != FaultType::node_dies) return std::nullopt;
+  const Nodes peers = peers_of(world.system(), fault.victims[0]);
   // A light load would not fill a cache again.
-  if (peers.empty() || is_cache(group_of(experiment.system(), peers[0]))) return {};
-  const Fault earlier = with_victim(experiment.world(), fault, peers[0]);
-  experiment.give(earlier.command);
+  if (peers.empty() || is_cache(group_of(world.system(), peers[0]))) return std::nullopt;
+  return with_victim(world, fault, peers[0]);
+}
+
+// A node that has been repaired may be no spare for a long time: its callers avoid it, or it never rejoins. And a
+// failover may leave the leaders where the next fault does more harm.
+Doubt gap_in_earlier_repair(const Baseline& baseline, const Fault& fault) {
+  const std::optional<Fault> earlier = earlier_fault(baseline.warm->world(), fault);
+  if (!earlier) return {};
+  Experiment experiment = *baseline.warm;
+  experiment.give(earlier->command);
   run_lightly_for(experiment, baseline.patience);
-  experiment.give(earlier.repair);
+  experiment.give(earlier->repair);
   run_lightly_for(experiment, 1min);
+  const bool is_node = fault.type == FaultType::node_dies;
+  if (!is_node && has_caches(experiment.system())) warm_up(experiment, baseline.design);
   const core::Time began = experiment.now();
   inject(experiment, fault);
   const Impact impact = wait_out(experiment, baseline, began, {});
   if (!impact.exceeds(time_to_resume(baseline.design))) return {};
-  return {"requests fail for " + length_of_outage(impact) +
-              " if another of its nodes was repaired a minute earlier" +
-              wording::because(impact.outcome.all.reason) +
-              " Let a repaired node take over again sooner.",
+  return {"requests fail for " + length_of_outage(impact) + " if " +
+              (is_node ? "another of its nodes" : earlier->target) +
+              " was repaired a minute earlier" + wording::because(impact.outcome.all.reason) +
+              (is_node ? " Let a repaired node take over again sooner."
+                       : " Check that it can fail over wherever its leaders are."),
           experiment.evidence(fault.title + " after another was repaired", began + 1500ms)};
 }
 
@@ -162,8 +176,7 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
     }
   }
   if (!worse && within == 0s) worse = errors_by_chance(baseline, fault);
-  if (!worse && fault.type == FaultType::node_dies && impact.bad_odds.empty())
-    impact.bad_odds = gap_in_earlier_repair(baseline, fault);
+  if (!worse && impact.bad_odds.empty()) impact.bad_odds = gap_in_earlier_repair(baseline, fault);
   if (!worse) return;
   worse->lost_messages = impact.lost_messages;
   worse->detection = impact.detection;
