@@ -26,10 +26,12 @@ const Connection* longest_calls_of(const Outcome& outcome, const std::string& ca
   return longest;
 }
 
-bool has_overloaded_node(const Outcome& outcome, const std::string& group) {
-  return std::ranges::any_of(outcome.nodes, [&](const NodeLoad& node) {
+// Null if that group has none.
+const NodeLoad* overloaded_node(const Outcome& outcome, const std::string& group) {
+  const auto found = std::ranges::find_if(outcome.nodes, [&](const NodeLoad& node) {
     return node.group == group && node.is_overloaded();
   });
+  return found == outcome.nodes.end() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -64,7 +66,8 @@ bool blames(const std::string& reason, const std::string& group) {
 bool Holdup::has_slow_callee() const {
   constexpr double kNoticeableMs = 20;
   return place == Place::earlier_call ||
-         (place == Place::queue && slow->mean_answer_ms() >= kNoticeableMs);
+         (place == Place::queue && resource != core::Resource::network &&
+          slow->mean_answer_ms() >= kNoticeableMs);
 }
 
 std::string Holdup::reason() const {
@@ -72,6 +75,7 @@ std::string Holdup::reason() const {
   if (place != Place::queue)
     return "calls from " + caller + " to " + callee +
            (place == Place::pool ? " wait for " + slow->awaited : " use up the time");
+  if (resource == core::Resource::network) return "the network of " + caller + " is overloaded";
   if (!has_slow_callee()) return caller + " is overloaded";
   return caller + " is overloaded, and its calls to " + callee + " take " +
          strings::format_duration(std::chrono::milliseconds(std::lround(*slow->mean_answer_ms())));
@@ -84,18 +88,23 @@ std::optional<Holdup> find_holdup(const Outcome& outcome, const Requests& reques
   const std::vector<const Connection*> path = failing_path(outcome, most_failing_users(outcome));
   if (path.empty()) return std::nullopt;
   const Connection& last = *path.back();
-  if (last.is_breaker_open || has_overloaded_node(outcome, last.callee)) return std::nullopt;
+  if (last.is_breaker_open || overloaded_node(outcome, last.callee) != nullptr) return std::nullopt;
   using enum Holdup::Place;
   if (last.mean_answer_ms() && last.held_ms > last.waited_ms() / 2)
     return Holdup{pool, &last, &last};
+  // Calls that must pass a full network card take long, wherever they go.
+  if (const NodeLoad* const caller = overloaded_node(outcome, last.caller);
+      caller != nullptr && caller->fullest == core::Resource::network && path.size() > 1)
+    return Holdup{queue, &last, &last, caller->fullest};
   if (!begin_too_late(last)) return std::nullopt;
   const Connection& first = *path.front();
   if (const Connection* const other = longest_calls_of(outcome, last.caller, &last);
       other != nullptr && other->waited_ms() > first.failure_ms / 2)
     return Holdup{earlier_call, &last, other};
   for (const Connection* const calls : std::views::reverse(path))
-    if (calls != &first && has_overloaded_node(outcome, calls->caller))
-      return Holdup{queue, &last, longest_calls_of(outcome, calls->caller)};
+    if (const NodeLoad* const caller = overloaded_node(outcome, calls->caller);
+        caller != nullptr && calls != &first)
+      return Holdup{queue, &last, longest_calls_of(outcome, calls->caller), caller->fullest};
   return std::nullopt;
 }
 

@@ -23,6 +23,7 @@ struct Holdup {
   };
   Place place{};
   const Connection *failing = nullptr, *slow = nullptr;
+  core::Resource resource{};  // That a queue is for.
 
   const std::string& group() const {
     return place == Place::earlier_call ? slow->callee : slow->caller;

@@ -310,6 +310,15 @@ TEST(Outcome, TheOverloadedCalleeOfASlowSubscriberIsNamed) {
   EXPECT_TRUE(said(run).contains("Search is overloaded.")) << said(run);
 }
 
+TEST(Outcome, TheFullNetworkCardOfACallerIsNamedAndNotItsCallee) {
+  SystemRun run(users_of_api("rate = 150, value_bytes = \"1MB\", keys.count = 10000") +
+                group("api", "service", 1,
+                      "machine.network_bandwidth = \"120MB\"\non.save = [\"blobs.put\"]") +
+                group("blobs", "dynamo", 3, "machine = \"large\""));
+  run.run_for(10s);
+  EXPECT_TRUE(said(run).ends_with("The network of api is overloaded.")) << said(run);
+}
+
 TEST(Outcome, AFullDiskQueueIsNamed) {
   SystemRun run(users_of_api("rate = 600, keys.count = 100000") +
                 group("api", "service", 2, "on.view = [\"db.get\"]") +
