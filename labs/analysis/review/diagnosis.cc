@@ -182,6 +182,12 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
     return {.weakness = {Type::hot_spot, group,
                          "The slowest requests wait for each other. " + slow.breakdown() + hot_row,
                          load.point.run}};
+  if (is_near_its_queueing_limit(load, *load.system.find(group)))
+    return {.weakness = {Type::errors, group,
+                         "The slowest requests wait for the rate limit of " +
+                             wording::group(group) + ". " + slow.breakdown() + " Raise " +
+                             wording::group(group + ".limit.limit") + ".",
+                         load.point.run}};
   if (slow.share_of(requests::Cause::disk) > 0.1 && holds_data(*load.system.find(group)))
     return {.weakness = {Type::bottleneck, group,
                          "The slowest requests queue for the disk of " + wording::group(group) +

@@ -1,5 +1,7 @@
 #include "labs/analysis/review/causes/waits.h"
 
+#include "labs/analysis/review/runs/own_settings.h"
+
 namespace review {
 
 const world::Group& slowest_hop(const LoadResult& load, const world::Group& start,
@@ -57,6 +59,15 @@ const world::Group* most_awaited_by(const LoadResult& load, std::string group) {
     group = longest->callee;
     visited.insert(group);
   }
+}
+
+bool is_near_its_queueing_limit(const LoadResult& load, const world::Group& group) {
+  return group.contract.max_rate > 0 && has_any_setting(group, "limit.by=leaky_queue") &&
+         std::ranges::any_of(load.outcome.nodes, [&](const outcome::NodeLoad& node) {
+           return node.group == group.name &&
+                  load.outcome.per_second(node.answered) / group.contract.max_rate >
+                      node.utilization.value_or(0);
+         });
 }
 
 bool has_long_queues(const LoadResult& load, const world::Group& group) {

@@ -17,6 +17,9 @@ const world::Group* slowest_lock(const LoadResult& load, const world::Group& gro
 // it makes no calls.
 const world::Group* most_awaited_by(const LoadResult& load, std::string group);
 
+// Whether the group has a rate limit that makes requests wait, and gets enough of them for that.
+bool is_near_its_queueing_limit(const LoadResult& load, const world::Group& group);
+
 // Whether requests that are usually quick sometimes wait long for a worker of that group. More time is no cure
 // for that.
 bool has_long_queues(const LoadResult& load, const world::Group& group);

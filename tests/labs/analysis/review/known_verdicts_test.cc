@@ -556,6 +556,7 @@ const KnownDesign kKnownDesigns[] = {
     {"quota-of-a-user-starts-nearly-used", "load", "is used up after 100 min"},
     {"taken-names-skip-the-cleanup", "", "may decline all requests"},
     {"zone-after-a-failover", "", "us-east-1a was repaired a minute earlier"},
+    {"requests-wait-for-a-rate-limit", "latency", "wait for the rate limit of `geo`"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
