@@ -61,10 +61,8 @@ std::string premise_of_locks(const LoadResult& load) {
     if (load.system.find(calls.callee)->contract.offer.is_lock() &&
         calls.answer_ms > load.outcome.all.waited_ms / 3 &&
         groups_that_users_wait_for(load.system).contains(calls.caller))
-      return " " + load.occasion + ", requests wait " +
-             wording::milliseconds(calls.answer_ms /
-                                   static_cast<double>(load.outcome.all.ended())) +
-             " on average for a lock at " + wording::group(calls.callee) +
+      return " " + load.occasion + ", requests spend much of their time waiting for a lock at " +
+             wording::group(calls.callee) +
              (load.lock.group == calls.callee
                   ? ", which is taken about " + wording::percent(load.lock.utilization) +
                         " of the time."
