@@ -248,6 +248,12 @@ LoadResult measure_with_timers(Experiment& experiment, const Design& design, con
   const core::Duration least = experiment.now() - began;
   LoadResult all = measure_until_stable(experiment, design, effort);
   experiment.remove_listener(gauges);
+  if (const core::Duration before = all.outcome.from - began;
+      all.failures.are_too_many() && before > 1min &&
+      2 * experiment.requests(began, all.outcome.from).failed_share() <
+          all.outcome.all.failed_share())
+    all.occasion += ", in the last " + wording::time(all.usage.length) + " of a run of " +
+                    wording::time(all.outcome.until - began);
   if (all.point.holds) all.rising = gauges.find_lagging_store();
   if (all.rising) all.point.holds = false;
   add_timers(experiment, design, has_caches(all.system) ? all.outcome.from - began : least, all);
