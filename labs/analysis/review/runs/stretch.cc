@@ -447,8 +447,14 @@ FullestPool fullest_pool(const world::System& system, const outcome::Outcome& ou
   const double in_flight = std::max(0.0, fullest.calls.waited_ms() - fullest.calls.held_ms) /
                            core::to_ms(outcome.until - outcome.from) /
                            static_cast<double>(callers.size());
-  fullest.utilization =
-      std::clamp(in_flight / size_of_pool(in_flight, fullest.held_share), fullest.held_share, 1.0);
+  const double stated =
+                   number_of(*system.find(fullest.calls.caller),
+                             world::connection_prefix(fullest.calls.callee) + "bulkhead.calls"),
+               estimated = size_of_pool(in_flight, fullest.held_share);
+  // Another limit may be the one that calls wait for, or there may be several compartments.
+  const double size =
+      stated > 0 && std::abs(stated - estimated) <= 1 + stated / 4 ? stated : estimated;
+  fullest.utilization = std::clamp(in_flight / size, fullest.held_share, 1.0);
   return fullest;
 }
 

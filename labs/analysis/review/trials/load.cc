@@ -50,7 +50,10 @@ bool has_had_answer(const Experiment& experiment, const outcome::Connection& cal
 
 void name_fullest_queue(const LoadResult& load, LoadPoint& point) {
   const double utilization = std::max(load.lock.utilization, load.pool.utilization);
-  if (utilization <= point.utilization) return;
+  // A pool is also full if its callee is.
+  const bool is_symptom = point.utilization >= kNearlyFull && utilization > load.lock.utilization &&
+                          load.pool.calls.callee == point.busiest;
+  if (utilization <= point.utilization || is_symptom) return;
   point.queue_utilization = utilization;
   point.queue = load.lock.utilization == utilization
                     ? "lock at " + wording::group(load.lock.group)
