@@ -257,7 +257,7 @@ const DataUse* drained_scan(const DataUses& uses, const DataUse& write) {
   return nullptr;
 }
 
-// A timer has no key of its own, and a scan gives it only the first ones, unless it deletes them.
+// A timer has no key of its own. A lookup gives it one, and a scan only the first ones, unless it deletes them.
 bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& original,
                 const DataUse& copy) {
   // A claim that nobody gives back would stop it for good. That of a tick is a new one each time.
@@ -266,7 +266,7 @@ bool renews_all(const DataUses& uses, const DataUse& write, const DataUse& origi
   };
   if (write.timing != DataUse::Timing::timer || write.is_conditional || write.accumulates() ||
       !renews(write, copy) || std::ranges::any_of(uses, may_stop_it) ||
-      drained_scan(uses, write) != nullptr)
+      drained_scan(uses, write) != nullptr || mentions(write.key, "{result}"))
     return false;
   if (write.source && mentions(write.key, "{item}")) {
     const DataUse& list = uses[*write.source];

@@ -557,6 +557,7 @@ const KnownDesign kKnownDesigns[] = {
     {"taken-names-skip-the-cleanup", "", "may decline all requests"},
     {"zone-after-a-failover", "", "us-east-1a was repaired a minute earlier"},
     {"requests-wait-for-a-rate-limit", "latency", "wait for the rate limit of `geo`"},
+    {"timer-refreshes-one-key", "", "Publish each such change"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
