@@ -558,6 +558,8 @@ const KnownDesign kKnownDesigns[] = {
     {"zone-after-a-failover", "", "us-east-1a was repaired a minute earlier"},
     {"requests-wait-for-a-rate-limit", "latency", "wait for the rate limit of `geo`"},
     {"timer-refreshes-one-key", "", "Publish each such change"},
+    {"sync-job-overflows-its-callee", "", "1.0 ms. But `cron.on.every-10s` often fails"},
+    {"poison-stalls-a-view", "", "1.0 ms. But a rare failure may do lasting harm"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
