@@ -239,6 +239,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (const auto spot = read_beyond_history(design.system))
     return "But " + spot->clause + ". " + spot->advice;
   if (std::string gap = gap_in_sessions(design, load.outcome); !gap.empty()) return gap;
+  if (std::string gap = gap_in_moving_keys(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
   if (topic == Topic::load) return gap_in_periodic_failures(examination.usual());

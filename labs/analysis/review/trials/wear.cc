@@ -98,6 +98,17 @@ std::string size_that_splits(const world::System& system, const world::Group& st
   return "";
 }
 
+// Of a store in several regions, one where no node has answered a request. Empty if there is none.
+std::string idle_region(const LoadResult& load, const world::Group& store) {
+  const core::Locations locations = locate_nodes(load.system);
+  std::map<core::Region, std::uint64_t> answers;
+  for (const core::NodeId node : nodes_of(load.system, store.name))
+    answers[locations.of(node).region] += load.outcome.nodes.at(node - 1).answered;
+  for (const auto& [region, count] : answers)
+    if (count == 0 && answers.size() > 1) return std::string(core::title_of(region));
+  return "";
+}
+
 }  // namespace
 
 double cost_of_new_data(const world::System& system) {
@@ -180,22 +191,26 @@ std::string gap_in_splits(const world::System& system) {
 }
 
 std::string gap_in_moving_shards(const LoadResult& load) {
-  const core::Locations locations = locate_nodes(load.system);
   for (const DataUse& write : trace_data(load.system)) {
     if (!write.writes() || write.is_volatile() || !write.has_new_keys()) continue;
     const std::string size = size_that_splits(load.system, *write.store);
-    if (size.empty()) continue;
-    std::map<core::Region, std::uint64_t> answers;
-    for (const core::NodeId node : nodes_of(load.system, write.store->name))
-      answers[locations.of(node).region] += load.outcome.nodes.at(node - 1).answered;
-    for (const auto& [region, count] : answers)
-      if (count == 0 && answers.size() > 1)
-        return "But " + wording::group(write.store->name) +
-               " splits its shards as it grows, and one may then move to " +
-               std::string(core::title_of(region)) +
-               ", where no request went in these runs. Begin with more shards, or set " +
-               wording::group(size) + " to 0.";
+    if (const std::string region = idle_region(load, *write.store);
+        !size.empty() && !region.empty())
+      return "But " + wording::group(write.store->name) +
+             " splits its shards as it grows, and one may then move to " + region +
+             ", where no request went in these runs. Begin with more shards, or set " +
+             wording::group(size) + " to 0.";
   }
+  return "";
+}
+
+std::string gap_in_moving_keys(const LoadResult& load) {
+  for (const DataUse& use : trace_data(load.system))
+    if (use.store != nullptr && use.store->contract.offer.has_routing_table &&
+        (mentions(use.key, "{second}") || mentions(use.key, "{tick}")))
+      if (const std::string region = idle_region(load, *use.store); !region.empty())
+        return "But the later keys of " + describe_action(use.step, use.action) + " may lie in " +
+               region + ", where no request went in these runs. Keep that store in one region.";
   return "";
 }
 

@@ -53,5 +53,7 @@ std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& act
 std::string gap_in_splits(const world::System& system);
 // Empty unless a growing store has a region that serves nothing until a split gives it a shard.
 std::string gap_in_moving_shards(const LoadResult& load);
+// Keys that are made of the time come to other shards, too.
+std::string gap_in_moving_keys(const LoadResult& load);
 
 }  // namespace review

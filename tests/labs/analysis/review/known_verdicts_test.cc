@@ -560,6 +560,7 @@ const KnownDesign kKnownDesigns[] = {
     {"timer-refreshes-one-key", "", "Publish each such change"},
     {"sync-job-overflows-its-callee", "", "1.0 ms. But `cron.on.every-10s` often fails"},
     {"poison-stalls-a-view", "", "1.0 ms. But a rare failure may do lasting harm"},
+    {"time-keys-move-abroad", "", "may lie in Oregon"},
     {"two-keys-are-two-seats", "", ""},
     {"behind-a-stream-job", "", "a subscriber writes after"}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
