@@ -487,6 +487,16 @@ const KnownDesign kCostlyDesigns[] = {
     {"values-live-for-a-day", "", ""},
     {"large-values-on-paxos", "", ""},
     {"short-ttl-beside-a-long-one", "latency", "p99 is"},
+    {"holds-are-swept", "", "can change `hold:{id}` before `w` has read it"},
+    {"requests-queue-for-a-lock", "latency", "wait for a lock at `locks`"},
+    {"scaled-lock", "load latency", "a lock at `locks`"},
+    {"credit-of-a-discarded-debit", "", "a failover then throws away"},
+    {"timer-refreshes-one-key", "", "Publish each such change"},
+    {"retention-is-shorter-than-a-rebalance", "", "keeps them only for 4"},
+    {"poison-stalls-a-view", "", "1.0 ms. But a rare failure may do lasting harm"},
+    {"job-appends-five-items-at-once", "", "grows longer in a week"},
+    {"timers-messages-wait-for-a-session", "survive", "messages wait at least"},
+    {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
