@@ -235,7 +235,7 @@ std::string gap_in_amounts(const DataUses& uses) {
              " uses up its limit. Try it with a fixed amount.";
     for (const DataUse& other : uses)
       if (use.action.limit && !use.has_new_keys() && other.function == core::Function::add &&
-          other.meets(use) && other.amount() > 0 &&
+          other.meets(use) && other.amount() > 0 && other.action.limit != use.action.limit &&
           (use.amount() == 0 || mentions(other.value, "{")))
         return "But it is not known how fast " + describe_action(other.step, other.action) +
                " uses up the limit of another step. Give it that limit too, and a fixed amount.";

@@ -544,6 +544,7 @@ const KnownDesign kKnownDesigns[] = {
     {"two-timers-claim-one-tick", "", "taken by another timer"},
     {"users-insert-more-seats", "", "without any check"},
     {"quota-is-checked-then-charged", "", "the limit of another step"},
+    {"both-steps-have-the-limit", "", ""},
     {"another-step-charges-a-price", "", "the limit of another step"},
     {"quota-of-a-user-starts-nearly-used", "load", "is used up after 100 min"},
     {"taken-names-skip-the-cleanup", "", "may decline all requests"},
