@@ -141,6 +141,8 @@ TEST(Wandering, TheWindowSurvivesRandomInput) {
     whole.want(GoToPage{Page::labs});
     EXPECT_TRUE(whole.until([&] { return !whole.window().stage().probes().empty(); }));
     whole.want(OpenLab{"raft-elections", {}, false, {}});
+    // The wanderer may have hidden the stage or enlarged another panel, and a layout is kept.
+    whole.want(ShowPanel{"topology"});
     EXPECT_TRUE(whole.until([&] { return whole.sees("node:S1"); }))
         << "wanderer " << seed << whole.all();
   }
