@@ -58,6 +58,44 @@ TEST(Shrinking, AButtonLeavesARunOfTheCommandsThatBreakIt) {
   EXPECT_EQ(runs, 1u);
 }
 
+// Both actions are taken in one frame, so the lab is open before the slow work can end.
+void open_a_lab_during(Whole& whole, UiAction slow) {
+  whole.shell().enqueue(std::move(slow));
+  whole.want(OpenLab{"replication-lag", {}, false, {}});
+}
+
+void expect_that_the_lab_stays(Whole& whole) {
+  whole.want(Play{false});
+  ASSERT_TRUE(whole.until([&] { return !whole.shell().busy(); }));
+  EXPECT_EQ(whole.view().lab.name, "replication-lag");
+  EXPECT_EQ(whole.shell().current_page(), Page::workbench);
+}
+
+TEST(OpenedLab, IsNotReplacedByAFileThatWasAskedForEarlier) {
+  Whole whole;
+  open_broken(whole);
+  open_a_lab_during(whole, OpenRun{whole.data("from-elsewhere.run")});
+  expect_that_the_lab_stays(whole);
+}
+
+TEST(OpenedLab, IsNotReplacedByARunThatWasStillBeingMade) {
+  const compare::WhatIf shorter{.setting = "", .without = 1, .command = "", .at = {}};
+  for (const UiAction& job : std::vector<UiAction>{ShrinkRun{}, RunAgain{}, RunWhatIf{shorter}}) {
+    Whole whole;
+    open_broken(whole);
+    open_a_lab_during(whole, job);
+    EXPECT_TRUE(whole.until([&] {
+      return whole.sees("said:The new run is ready. It is under Runs.");
+    })) << whole.all();
+    expect_that_the_lab_stays(whole);
+    std::size_t made = 0;
+    for (const auto& entry : std::filesystem::directory_iterator(whole.data("runs")))
+      made += entry.path().extension() == ".run" &&
+              !entry.path().filename().string().contains("replication-lag");
+    EXPECT_EQ(made, 1u) << "the new run is kept";
+  }
+}
+
 TEST(ChanceDialog, AsksWhenItWasDecidedAndDrawsTheShareOfEachMoment) {
   Whole whole;
   open_broken(whole);

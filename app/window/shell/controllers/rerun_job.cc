@@ -14,28 +14,18 @@ void RerunJob::start_again() {
   if (!run_.player() || job_) return;
   const std::string path = context_.library.new_run_path(run_.player()->view().lab.name);
   const auto work = [this, run = run_.player()->session().shared_recording(), path,
-                     program =
-                         context_.platform.program](library::Task& task) -> std::function<void()> {
+                     program = context_.platform.program](library::Task& task) -> NewRun {
     replay::Recipe recipe = replay::recipe_of(*run);
     recipe.header.program = program;
     const replay::RecordedRun made = replay::record_recipe(recipe, path, task.progress_callback());
-    return [this, path, made] {
-      open_new_run(made.recording, path);
+    const auto show = [this, path, made] {
+      launcher_.open_session(std::make_unique<session::Session>(made.recording), path);
       if (!made.refused.empty())
         context_.actions.enqueue(ShowToast{"In this run " + made.refused.front(), true});
     };
+    return {show};
   };
-  job_ = Job{.title = "Running it again",
-             .error_prefix = "Cannot run it again: ",
-             .path = path,
-             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
-}
-
-void RerunJob::open_new_run(std::shared_ptr<const record::Recording> made,
-                            const std::string& path) {
-  context_.library.close_run(path);
-  context_.library.rescan_runs();
-  launcher_.open_session(std::make_unique<session::Session>(std::move(made)), path);
+  start("Running it again", "Cannot run it again: ", path, work);
 }
 
 // The shrunk run is a new run, and becomes the current one.
@@ -43,8 +33,7 @@ void RerunJob::start_shrink() {
   if (!run_.player() || job_) return;
   const std::string path = context_.library.new_run_path(run_.player()->view().lab.name);
   const auto work = [this, run = run_.player()->session().shared_recording(), path,
-                     program =
-                         context_.platform.program](library::Task& task) -> std::function<void()> {
+                     program = context_.platform.program](library::Task& task) -> NewRun {
     const compare::Progress progress = task.progress_callback();
     replay::Recipe recipe = replay::recipe_of(*run);
     recipe.header.program = program;
@@ -55,15 +44,13 @@ void RerunJob::start_shrink() {
     const std::string text = std::to_string(shrunk.recipe.commands.size()) + " of " +
                              std::to_string(shrunk.given) + " commands are enough to break " +
                              compare::name_of(shrunk.broken) + ". This run has only those.";
-    return [this, path, made, text] {
-      open_new_run(made, path);
+    const auto show = [this, path, made, text] {
+      launcher_.open_session(std::make_unique<session::Session>(made), path);
       context_.actions.enqueue(ShowToast{text});
     };
+    return {show};
   };
-  job_ = Job{.title = "Finding the commands that cause the violation",
-             .error_prefix = "Cannot shrink this run: ",
-             .path = path,
-             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+  start("Finding the commands that cause the violation", "Cannot shrink this run: ", path, work);
 }
 
 // The changed run is a new run. Both are then compared from where they diverge.
@@ -71,11 +58,11 @@ void RerunJob::start_what_if(const compare::WhatIf& what_if) {
   if (!run_.player() || job_) return;
   const std::string path = context_.library.new_run_path(run_.player()->view().lab.name),
                     title = run_.player()->view().lab.title;
-  const auto work =
-      [this, what_if, path, title,
-       base = library::Comparison::RunSource{run_.path(), title,
-                                             run_.player()->session().shared_recording()},
-       program = context_.platform.program](library::Task& task) -> std::function<void()> {
+  const auto work = [this, what_if, path, title,
+                     base =
+                         library::Comparison::RunSource{
+                             run_.path(), title, run_.player()->session().shared_recording()},
+                     program = context_.platform.program](library::Task& task) -> NewRun {
     const compare::Progress progress = task.progress_callback();
     compare::ChangedRecipe other =
         compare::apply_what_if(replay::recipe_of(*base.recording), what_if);
@@ -85,48 +72,62 @@ void RerunJob::start_what_if(const compare::WhatIf& what_if) {
     const auto parting = compare::find_divergence(*base.recording, *made.recording,
                                                   [&](double part) { progress(0.8 + 0.2 * part); });
     compare::require_same_prefix(parting, other, base.recording->header().program);
-    return [this, base, path, made, description = other.words, title] {
-      context_.library.close_run(path);
-      if (!path.empty()) context_.library.rename(path, title + ", " + description);
-      context_.library.rescan_runs();
+    const auto show = [this, base, path, made, description = other.words] {
       pages_.show_comparison({base, {path, description, made.recording}},
                              ComparePage::Align::parting);
       if (!made.refused.empty())
         context_.actions.enqueue(ShowToast{"In the other run " + made.refused.front(), true});
     };
+    return {show, title + ", " + other.words};
   };
-  job_ = Job{.title = "Running the changed simulation",
-             .error_prefix = "Cannot run it with this change: ",
-             .path = path,
-             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+  start("Running the changed simulation", "Cannot run it with this change: ", path, work);
 }
 
 // It can be repeated at any time, so it gets no file among the user's runs.
 void RerunJob::start_evidence(const review::Evidence& evidence) {
   if (job_ || evidence.empty()) return;
   const auto work = [this, evidence, origin = pages_.current(),
-                     program =
-                         context_.platform.program](library::Task& task) -> std::function<void()> {
+                     program = context_.platform.program](library::Task& task) -> NewRun {
     const replay::Recipe recipe = review::recipe_of(evidence, program);
     const auto made = replay::record_recipe(recipe, "", task.progress_callback()).recording;
-    return [this, evidence, origin, made] {
+    const auto show = [this, evidence, origin, made] {
       launcher_.open_session(std::make_unique<session::Session>(made));
       pages_.show_evidence_bar(evidence, origin);
       run_.selection.to = evidence.end;
       run_.selection.follow = false;
       context_.actions.enqueue(Seek{evidence.focus});
     };
+    return {show};
   };
-  job_ = Job{.title = "Repeating the run behind this figure",
-             .error_prefix = "Cannot repeat this run: ",
-             .path = "",
-             .task = std::make_unique<Job::Task>(work, context_.platform.wake)};
+  start("Repeating the run behind this figure", "Cannot repeat this run: ", "", work);
+}
+
+void RerunJob::start(std::string title, std::string error_prefix, std::string path,
+                     Job::Task::Function work) {
+  job_ = Job{.title = std::move(title),
+             .error_prefix = std::move(error_prefix),
+             .path = std::move(path),
+             .task = std::make_unique<Job::Task>(std::move(work), context_.platform.wake),
+             .sessions_opened = launcher_.sessions_opened()};
+}
+
+void RerunJob::finish(const Job& job, const NewRun& made) {
+  const bool has_file = !job.path.empty();
+  if (has_file) {
+    context_.library.close_run(job.path);
+    if (!made.name.empty()) context_.library.rename(job.path, made.name);
+    context_.library.rescan_runs();
+  }
+  const bool has_moved_on =
+      launcher_.sessions_opened() != job.sessions_opened || launcher_.pending_path() != nullptr;
+  if (!has_moved_on) made.show();
+  else if (has_file) context_.actions.enqueue(ShowToast{"The new run is ready. It is under Runs."});
 }
 
 void RerunJob::poll() {
   if (!job_ || !job_->task->done()) return;
   const Job run = *std::exchange(job_, std::nullopt);
-  if (const auto* const show = run.task->result()) return (*show)();
+  if (const NewRun* const made = run.task->result()) return finish(run, *made);
   context_.library.close_run(run.path);
   const std::string error = run.task->error();
   context_.actions.enqueue(error.empty() ? ShowToast{"Cancelled."}

@@ -1,5 +1,5 @@
-// Makes a run in the background: a repeated or shrunk run, a what-if run, or the run behind a figure. One job
-// runs at a time.
+// Makes a run in the background: a repeated or shrunk run, a what-if run, or the run behind a figure.
+// One job runs at a time. Its run is shown when it is ready, unless the user has opened another since.
 #pragma once
 #include <functional>
 #include <memory>
@@ -26,16 +26,22 @@ class RerunJob {
   void draw_progress(double seconds);
 
  private:
-  // The task's result is called between frames, and shows the new run.
+  struct NewRun {
+    std::function<void()> show;  // It is called between frames.
+    std::string name{};          // In the library. Empty: that of its lab.
+  };
   struct Job {
-    using Task = library::BackgroundTask<std::function<void()>>;
+    using Task = library::BackgroundTask<NewRun>;
     std::string title, error_prefix;
     std::string path;  // Of the new run.
     std::unique_ptr<Task> task;
-    double elapsed = 0;  // In seconds.
+    std::size_t sessions_opened;  // When it began.
+    double elapsed = 0;           // In seconds.
   };
 
-  void open_new_run(std::shared_ptr<const record::Recording> made, const std::string& path);
+  void start(std::string title, std::string error_prefix, std::string path,
+             Job::Task::Function work);
+  void finish(const Job& job, const NewRun& made);
 
   const ShellContext context_;
   CurrentRun& run_;

@@ -36,6 +36,9 @@ bool is_design_file(const std::string& path) {
 
 void RunLauncher::open_session(std::unique_ptr<session::Session> session,
                                const std::string& loaded_path) {
+  open_task_.reset();
+  pending_seek_.reset();
+  ++sessions_opened_;
   progress_.on_run_opened();
   dialogs_.on_run_opened();
   run_.open(std::move(session), loaded_path);

@@ -17,8 +17,10 @@ class RunLauncher {
               ProgressTracker& progress)
       : context_(context), run_(run), pages_(pages), dialogs_(dialogs), progress_(progress) {}
 
-  // Shows this session on the workbench. `loaded_path`: the file that it was read from, if any.
+  // Shows this session on the workbench, in place of a file that is still being opened.
+  // `loaded_path`: the file that it was read from, if any.
   void open_session(std::unique_ptr<session::Session> session, const std::string& loaded_path = {});
+  std::size_t sessions_opened() const { return sessions_opened_; }
   void start_lab(const OpenLab& open);
   void start_challenge(const guide::Lab& lab, std::size_t which,
                        std::optional<std::uint64_t> seed = {});
@@ -46,6 +48,7 @@ class RunLauncher {
   Pages& pages_;
   Dialogs& dialogs_;
   ProgressTracker& progress_;
+  std::size_t sessions_opened_ = 0;
   std::optional<OpenTask> open_task_;
   std::optional<Seek> pending_seek_;               // Where to seek once the file is open.
   std::optional<library::LastView> pending_view_;  // Or the whole view to restore.
