@@ -2,7 +2,10 @@
 // full screen. The program must not crash, and must still be able to open a lab afterwards.
 //
 //   FAULTLINE_WANDER=20 build/tests/app_test --gtest_filter=Wandering.*        runs 20 wanderers
-//   FAULTLINE_WANDER=17..17 ..                                                 repeats one of them
+//   FAULTLINE_WANDER=17..17 ..                                                 runs one of them
+//
+// A seed fixes the random choices, but what they hit also depends on background threads. To repeat a
+// failure, run many wanderers.
 #include <unistd.h>
 
 #include <cstdlib>
