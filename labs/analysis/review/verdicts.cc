@@ -10,18 +10,19 @@
 #include "labs/analysis/review/blind_spots/stale_copies.h"
 #include "labs/analysis/review/blind_spots/text_in_numbers.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
-#include "labs/analysis/review/budget.h"
-#include "labs/analysis/review/freshness.h"
 #include "labs/analysis/review/gaps.h"
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/incidents/dropped_messages.h"
+#include "labs/analysis/review/judges/budget.h"
+#include "labs/analysis/review/judges/freshness.h"
+#include "labs/analysis/review/judges/latency.h"
+#include "labs/analysis/review/judges/survival.h"
 #include "labs/analysis/review/premises.h"
 #include "labs/analysis/review/proofs/kept_writes.h"
 #include "labs/analysis/review/proofs/rule_proof.h"
 #include "labs/analysis/review/proofs/views.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/survival.h"
 #include "labs/analysis/review/trials/consistency.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/interruptions.h"
@@ -64,113 +65,6 @@ Judgment judge_load(Examination& examination) {
                   (load.pool.held_share > 0.1 ? " " + load.pool.clause() + "." : "") +
                   premises_of_load(examination),
               point.load_run)};
-}
-
-// A person may think of a request as a read although it stores something, or as a write although it only calls
-// a bank.
-std::string scope_of_latency(const LoadResult& load, const Requirements::Latency& required) {
-  using Of = Requirements::Latency::Of;
-  std::vector<std::string> others;
-  for (const auto& [endpoint, requests] : load.outcome.endpoints)
-    if (required.of != Of::requests && !outcome::is_store_request(endpoint) &&
-        !is_timed(load.system, endpoint, required))
-      others.push_back(wording::group(endpoint));
-  if (others.empty()) return "";
-  return " The " + strings::join_list(others) + " requests count as " +
-         (required.of == Of::reads ? "writes." : "reads.");
-}
-
-Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
-  const Requirements::Latency& required = *examination.design().requirements.latency;
-  const double limit_ms = core::to_ms(required.limit);
-  const double tail_ms = load.tail.ms;
-  if (load.tail.samples == 0)
-    return {.verdict =
-                verdict_of(Status::not_measured, "",
-                           "The users send no such requests. Give them some, or time other ones.",
-                           load.point.run),
-            .shortfall = kFarOff};
-  const std::string figure = wording::milliseconds(tail_ms);
-  const std::string sentence =
-      load.occasion + ", p" + strings::format_general(100 * required.share, 3) +
-      (load.tail.name == kAllRequests ? "" : " of the " + load.tail.name) + " is " +
-      (load.point.is_rough && load.point.holds ? "roughly " : "") + figure +
-      (load.point.is_over_limit ? ", but that is above a rate limit."
-       : load.point.waits_grow  ? " and rising."
-                                : ".");
-  if (tail_ms <= limit_ms && load.tail.is_certain && !load.point.waits_grow)
-    return {.verdict = verdict_of(Status::met, figure, sentence + scope_of_latency(load, required),
-                                  load.point.run)};
-  const bool may_be_bad_luck = load.point.holds && load.point.is_rough && !load.tail.is_certain &&
-                               tail_ms * (1 - 2.3 * load.tail.relative_error) <= limit_ms;
-  if ((tail_ms <= limit_ms || may_be_bad_luck) && !load.point.waits_grow)
-    return {.verdict = verdict_of(
-                Status::not_measured, figure,
-                sentence +
-                    (2 * tail_ms < limit_ms
-                         ? " But the slowest are few or come in bursts, and so a longer run may "
-                         : " But that is so near the limit that a longer run may ") +
-                    (tail_ms <= limit_ms ? "miss" : "meet") + " it. Give it more headroom.",
-                load.point.run),
-            .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
-            .shortfall = tail_ms};
-  Judgment missed = missed_for(
-      {load.point.holds || load.queue.subscription
-           ? diagnose_latency(examination.runner(), examination.design(), load)
-           : overload_at(examination, load)},
-      std::isinf(tail_ms) ? "requests fail" : figure,
-      std::isinf(tail_ms) ? kFarOff * (1 + load.failures.requests.failed_share()) : tail_ms);
-  if (std::isinf(tail_ms)) return missed;
-  std::string& cause = missed.verdict.sentence;
-  if (const std::string opening = load.occasion + ", "; cause.starts_with(opening))
-    cause = strings::capitalize(cause.substr(opening.size()));
-  cause = sentence + " " + cause;
-  return missed;
-}
-
-// A miss counts before a doubt, and of two runs that meet it the slower one.
-Judgment judge_latency(Examination& examination) {
-  const LoadResult &peak = examination.peak(), &usual = examination.usual();
-  const double limit_ms = core::to_ms(examination.design().requirements.latency->limit);
-  // The table shows a soak that does not hold in place of the shorter run.
-  if (const auto& soaks = examination.known_soaks())
-    for (const Soak& soak : *soaks)
-      if (!soak.load.point.holds && soak.load.tail.ms > limit_ms)
-        return judge_latency_at(examination, soak.load);
-  Judgment worst = judge_latency_at(examination, peak);
-  if (worst.verdict.status == Status::missed) return worst;
-  if (&usual != &peak) {
-    Judgment other = judge_latency_at(examination, usual);
-    if (other.verdict.status == Status::missed) return other;
-    if (worst.verdict.status == Status::met &&
-        (other.verdict.status != Status::met || usual.tail.ms > peak.tail.ms))
-      worst = std::move(other);
-  }
-  for (const Soak& soak : examination.soaks()) {
-    const Tail& tail = soak.load.tail;
-    const bool is_telling = tail.is_certain || !soak.load.point.holds ||
-                            tail.samples >= std::max<std::uint64_t>(peak.tail.samples, 1000);
-    if (is_telling && tail.ms > limit_ms &&
-        (worst.verdict.status == Status::met || !soak.load.point.holds))
-      return judge_latency_at(examination, soak.load);
-  }
-  return worst;
-}
-
-Judgment judge_latencies(Examination& examination) {
-  const Judgment first = judge_latency(examination);
-  Design rest = examination.written_design();
-  std::vector<Requirements::Latency>& further = rest.requirements.further_latencies;
-  if (first.verdict.status == Status::missed || further.empty()) return first;
-  rest.requirements.latency = further.front();
-  further.erase(further.begin());
-  Examination others(examination.runner(), rest);
-  Judgment next = judge(others, Topic::latency);
-  if (next.verdict.status == Status::missed) return next;
-  const std::string both = first.verdict.sentence + " " + next.verdict.sentence;
-  if (next.verdict.status == Status::met) next = first;
-  next.verdict.sentence = both;
-  return next;
 }
 
 Cause diagnose_calm_errors(const LoadResult& calm) {

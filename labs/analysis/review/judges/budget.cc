@@ -1,4 +1,4 @@
-#include "labs/analysis/review/budget.h"
+#include "labs/analysis/review/judges/budget.h"
 
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/inflows.h"

@@ -1,4 +1,4 @@
-#include "labs/analysis/review/survival.h"
+#include "labs/analysis/review/judges/survival.h"
 
 #include <cmath>
 

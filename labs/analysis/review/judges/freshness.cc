@@ -1,4 +1,4 @@
-#include "labs/analysis/review/freshness.h"
+#include "labs/analysis/review/judges/freshness.h"
 
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
