@@ -444,7 +444,7 @@ Branches fading_branches(const Design& design, const ActionCounts& measured) {
   return fading;
 }
 
-// All together, and each alone, since one of them may be the cause of what another cleans up.
+// All together, and in parts, since one of them may be the cause of what another cleans up.
 void add_faded_branches(const Design& design, const Branches& fading,
                         std::vector<WorstCase>& cases) {
   const auto add = [&](const Branches& skipped, bool is_last) {
@@ -456,8 +456,7 @@ void add_faded_branches(const Design& design, const Branches& fading,
                      is_last});
   };
   if (!fading.empty()) add(fading, /*is_last=*/false);
-  for (const auto& branch : fading)
-    if (fading.size() > 1) add({branch}, /*is_last=*/true);
+  for (const Branches& part : parts_of(fading)) add(part, /*is_last=*/true);
 }
 
 // A step that always runs may undo the harm of another, and an empty store makes reads cheap. So each of
@@ -479,7 +478,8 @@ void add_later_states(const Design& design, const LoadResult& usual, const Branc
       cases.push_back({with_system(design, system), gap, is_last});
   };
   add(without_cleanups(branches), /*empties_stores=*/true, /*is_last=*/false);
-  for (const auto& branch : branches) add({branch}, /*empties_stores=*/false, /*is_last=*/true);
+  for (const Branches& part : branches.size() == 1 ? std::vector{branches} : parts_of(branches))
+    add(part, /*empties_stores=*/false, /*is_last=*/true);
   add({}, /*empties_stores=*/true, /*is_last=*/true);
   add({}, /*empties_stores=*/false, /*is_last=*/true);
 }

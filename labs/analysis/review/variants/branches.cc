@@ -22,6 +22,20 @@ std::string set_conditions(const Branches& branches, const std::string& unless,
   return strings::join_list(steps);
 }
 
+std::vector<Branches> parts_of(const Branches& branches) {
+  constexpr std::size_t kFew = 4;
+  std::vector<Branches> parts;
+  if (branches.size() < 2) return parts;
+  for (const auto& branch : branches) parts.push_back({branch});
+  if (branches.size() == kFew)
+    for (auto first = branches.begin(); first != branches.end(); ++first)
+      for (auto second = std::next(first); second != branches.end(); ++second)
+        parts.push_back({*first, *second});
+  if (branches.size() > 2)
+    for (const auto& [step, action] : branches) parts.emplace_back(branches).erase(step);
+  return parts;
+}
+
 std::optional<WorstCase> with_slowest_path(const Design& design, const Branches& rare) {
   constexpr double kIdleRate = 0.2;  // So that only the way of one message counts, and no queue.
   if (!std::ranges::contains(design.requirements.rules, world::Rule::Type::max_lag,

@@ -546,6 +546,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-appends-five-items-at-once", "", "grows longer in a week"},
     {"timers-messages-wait-for-a-session", "survive", "messages wait at least"},
     {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
+    {"two-of-three-rare-steps", "", "If that always runs"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
