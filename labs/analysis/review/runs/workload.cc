@@ -1,7 +1,9 @@
 #include "labs/analysis/review/runs/workload.h"
 
 #include <cmath>
+#include <ranges>
 
+#include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/engine/world/regions/deployment.h"
@@ -31,6 +33,15 @@ bool has_only_gets_and_puts(world::System system, const std::string& store) {
   return is_plain;
 }
 
+// As a store of names or flags does.
+bool has_only_fixed_values(const DataUses& uses, const world::Group& store) {
+  auto own = std::views::filter(uses, [&](const DataUse& use) { return use.store == &store; });
+  return !own.empty() && std::ranges::none_of(own, [](const DataUse& use) {
+    return use.searches() || can_be_same_key(use.key, "{key}") ||
+           (use.writes() && mentions(use.value, "{"));
+  });
+}
+
 // A real store has data. An empty one gives a cache nothing to keep, and a network nothing to carry.
 void preload_stores(world::System& system) {
   double keys = 0, bytes = 0;
@@ -46,7 +57,8 @@ void preload_stores(world::System& system) {
       continue;
     store.preload = static_cast<std::uint64_t>(keys);
     const double rest = bytes - static_cast<double>(store.preload_value.size());
-    if (rest > 0) store.preload_value += core::size_mark(static_cast<std::uint64_t>(rest));
+    if (rest > 0 && !has_only_fixed_values(trace_possible_data(system), store))
+      store.preload_value += core::size_mark(static_cast<std::uint64_t>(rest));
   }
 }
 

@@ -504,6 +504,7 @@ const KnownDesign kKnownDesigns[] = {
     {"requests-wait-for-a-rate-limit", "latency", "wait for the rate limit of `geo`"},
     {"sync-job-overflows-its-callee", "", "1.0 ms. But `cron.on.every-10s` often fails"},
     {"time-keys-move-abroad", "", "may lie in Oregon"},
+    {"names-beside-large-uploads", "", ""},
     {"two-keys-are-two-seats", "", ""}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
