@@ -14,6 +14,7 @@
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/cost.h"
+#include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/trials/knee.h"
 #include "labs/analysis/review/trials/other_seeds.h"
 #include "labs/analysis/review/trials/rare_failures.h"
@@ -132,11 +133,6 @@ std::string gap_in_stampedes(const LoadResult& load) {
          "Raise that time, or make a renewal faster.";
 }
 
-std::string gap_in_slow_job(const LoadResult& load) {
-  return "But " + wording::group(load.slow_job->group + "." + load.slow_job->setting) +
-         " often fails, or takes longer than its period. Make it faster, or run it less often.";
-}
-
 std::string gap_in_periodic_failures(const LoadResult& load) {
   double share = 0;
   for (const auto& [period, failed] : load.periodic_failures) share += failed;
@@ -219,7 +215,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
         std::ranges::count(load.jobs, timer) == 0)
       return "But " + wording::group(timer.group + "." + timer.setting) +
              " has never reached its last step. Open the run to see why.";
-  if (topic == Topic::load && load.slow_job) return gap_in_slow_job(load);
+  if (topic == Topic::load && !load.slow_jobs.empty()) return gap_in_slow_jobs(load);
   if (const std::string step = failing_action(load.system, load.actions, 0.05);
       !step.empty() && topic <= Topic::availability)
     return "But " + step +
@@ -386,7 +382,7 @@ Doubt gap_in_later_writes(Examination& examination) {
   };
   const LoadResult& usual = examination.usual();
   if (std::ranges::none_of(trace_data(usual.system), comes_later)) return {};
-  if (usual.slow_job) return {gap_in_slow_job(usual)};
+  if (std::string gap = gap_in_writes_of_jobs(usual); !gap.empty()) return {gap};
   if (usual.settled)
     if (Doubt stall = gap_in_rare_failures(*usual.settled, examination.design(), usual.lags);
         !stall.empty())

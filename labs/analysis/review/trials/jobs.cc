@@ -1,5 +1,6 @@
 #include "labs/analysis/review/trials/jobs.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
@@ -135,6 +136,22 @@ void bill_reads_of_results(Experiment experiment, const Design& design, LoadResu
     keep_higher_traffic(later.usage, all.usage);
 }
 
+std::string describe_slow_job(const LoadResult& load, const Period& job) {
+  const std::string opening = "But " + wording::group(job.group + "." + job.setting);
+  const HandlerNames handlers = handlers_only_behind(load.system, jobs_of(job));
+  for (const DataUse& use : trace_data(load.system))
+    if (handlers.contains({use.step.group, use.step.handler}) &&
+        (use.function == core::Function::create || use.expected || use.required ||
+         use.action.limit) &&
+        load.actions.of(use.step).stopped >
+            0.3 * load.actions.of({use.step.group, use.step.handler, 1}).reached)
+      return opening + " often stops at " + describe_action(use.step, use.action) +
+             ", so these runs say little about its work. Let it pass that check in each period, as "
+             "with `{tick}` in the key.";
+  return opening +
+         " often fails, or takes longer than its period. Make it faster, or run it less often.";
+}
+
 }  // namespace
 
 double periodic_failures_of(const LoadResult& during, core::Duration period,
@@ -205,17 +222,31 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
 }
 
 // A timer skips its turn while its last run is still going on.
-std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Period>& jobs,
-                                    core::Time since) {
+std::vector<Period> find_slow_jobs(Experiment& experiment, const std::vector<Period>& jobs,
+                                   core::Time since) {
+  std::vector<Period> slow;
   for (const Period& job : jobs) {
     const core::Duration wait = since + 6 * job.length - experiment.now();
     if (wait > 0s && job.length < 10 * longest_work(experiment.system())) {
       slow_down_for(experiment, wait);
       experiment.run_for(wait);
     }
-    if (experiment.finished_share(job, since) < 0.7) return job;
+    if (experiment.finished_share(job, since) < 0.7) slow.push_back(job);
   }
-  return std::nullopt;
+  return slow;
+}
+
+std::string gap_in_slow_jobs(const LoadResult& load) {
+  return load.slow_jobs.empty() ? "" : describe_slow_job(load, load.slow_jobs.front());
+}
+
+std::string gap_in_writes_of_jobs(const LoadResult& load) {
+  for (const DataUse& use : trace_possible_data(load.system))
+    for (const Period& job : load.slow_jobs)
+      if ((use.writes() || use.function == core::Function::send) && use.origin->name == job.group &&
+          use.period == job.length)
+        return describe_slow_job(load, job);
+  return "";
 }
 
 core::Duration time_of_job(const LoadResult& load, const Design& design, const Period& timer) {

@@ -13,8 +13,11 @@ void add_job_backlogs(const Experiment& warm, const Design& design, LoadResult& 
 
 // The timers that get to their last step. It waits for those that have not yet.
 std::vector<Period> working_jobs(Experiment& experiment, const Design& design);
-std::optional<Period> find_slow_job(Experiment& experiment, const std::vector<Period>& jobs,
-                                    core::Time since);
+std::vector<Period> find_slow_jobs(Experiment& experiment, const std::vector<Period>& jobs,
+                                   core::Time since);
+// These are empty unless there is such a timer. The second asks only for those that write or publish.
+std::string gap_in_slow_jobs(const LoadResult& load);
+std::string gap_in_writes_of_jobs(const LoadResult& load);
 
 // The share of all requests that fail if such a stretch comes once in each period.
 double periodic_failures_of(const LoadResult& during, core::Duration period,

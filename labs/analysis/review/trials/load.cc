@@ -548,7 +548,7 @@ LoadResult measure_required_load(Runner& runner, const Design& design, double ra
   if (!is_good(all.point, design)) all.hottest_key = find_hottest_key(experiment);
   all.unbilled = unbilled;
   all.settled = settled;
-  all.slow_job = find_slow_job(experiment, all.jobs, began);
+  all.slow_jobs = find_slow_jobs(experiment, all.jobs, began);
   return all;
 }
 

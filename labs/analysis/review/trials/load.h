@@ -27,10 +27,10 @@ struct LoadResult {
   std::string contended_store{};  // If the load does not hold.
   std::optional<Gauges::Gauge> rising{};
   check::Lags lags{};
-  DiskShares disks{};                // At its end.
-  std::vector<Period> jobs{};        // The timers that have done their work,
-  std::optional<Period> slow_job{};  // and one of them that takes longer than its period.
-  bool has_untried_expiry = false;   // A miss is too slow, and a TTL is too long for the full load.
+  DiskShares disks{};               // At its end.
+  std::vector<Period> jobs{};       // The timers that have done their work,
+  std::vector<Period> slow_jobs{};  // and those of them that often do not within their period.
+  bool has_untried_expiry = false;  // A miss is too slow, and a TTL is too long for the full load.
   std::optional<Period> slow_expiry{};  // A time at whose end too many requests are slow.
   std::string unbilled{};               // Messages that have outlasted the run: "for `mail`".
   ActionCounts actions{};

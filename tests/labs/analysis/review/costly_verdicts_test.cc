@@ -547,6 +547,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"timers-messages-wait-for-a-session", "survive", "messages wait at least"},
     {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
     {"two-of-three-rare-steps", "", "If that always runs"},
+    {"slow-timer-writes-nothing", "", "within 1.0 ms.\n"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());

@@ -505,6 +505,7 @@ const KnownDesign kKnownDesigns[] = {
     {"sync-job-overflows-its-callee", "", "1.0 ms. But `cron.on.every-10s` often fails"},
     {"time-keys-move-abroad", "", "may lie in Oregon"},
     {"names-beside-large-uploads", "", ""},
+    {"timer-creates-an-existing-key", "", "often stops at the step `db.create config 1`"},
     {"two-keys-are-two-seats", "", ""}};
 INSTANTIATE_TEST_SUITE_P(Each, KnownVerdict, testing::ValuesIn(kKnownDesigns),
                          testing::PrintToStringParamName());
