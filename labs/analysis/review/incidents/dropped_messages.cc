@@ -114,6 +114,20 @@ std::string excess_of_messages(const Design& design, const ActionCounts& actions
   return "";
 }
 
+// Said of the broker, long after the last progress. Nobody tries a dead letter again.
+std::string describe_undelivered(const outcome::Subscription& messages, Experiment& experiment) {
+  const std::string which = strings::format_integer(messages.lost, "message") + " for " +
+                            wording::group(messages.subscriber);
+  for (const outcome::Subscription& lately :
+       experiment.account().subscriptions(experiment.now() - 30s, experiment.now()))
+    if (lately.subscriber == messages.subscriber && lately.topic == messages.topic &&
+        lately.failed > 0)
+      return "holds " + which +
+             " that stay unprocessed after the repair. Look for one that always fails, and holds "
+             "up the others.";
+  return "has given up on " + which + ". Let it try more often, or keep more of them.";
+}
+
 // `is_quiet`: the users stop a second after the fault.
 std::optional<DroppedMessages> drops_during(Experiment experiment, const Design& design,
                                             const Fault& fault, const GroupNames& subscribers,
@@ -166,10 +180,7 @@ std::optional<DroppedMessages> drops_during(Experiment experiment, const Design&
   experiment.run_for(1s);
   for (const outcome::Subscription& messages : drain_subscriptions(experiment))
     if (subscribers.contains(messages.subscriber) && messages.lost > 0)
-      return {{dropped(messages, ended,
-                       "has given up on " + strings::format_integer(messages.lost, "message") +
-                           " for " + wording::group(messages.subscriber) +
-                           ". Let it try more often, or keep more of them.")}};
+      return {{dropped(messages, ended, describe_undelivered(messages, experiment))}};
   return std::nullopt;
 }
 
