@@ -59,7 +59,7 @@ struct Contract {
   // The engine takes it from `Settings::requests`, for every kind with such a queue.
   double max_rate = 0;
   double read_share = 0;  // For users: of the requests that they send to a store.
-  // Of their other requests. Whatever replaces or deletes a value counts as a put.
+  // Of their other requests. Whatever replaces a value counts as a put.
   std::map<Function, double> write_shares{};
   Weaknesses
       hazards{};  // Which of doubled effects, lost updates and dual writes its handlers risk.

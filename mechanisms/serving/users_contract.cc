@@ -26,9 +26,11 @@ core::Operations operations_of(const workload::MixSettings& mix) {
 std::map<Function, double> write_shares_of(const workload::MixSettings& mix) {
   const bool is_own = mix.mix == workload::MixPreset::own;
   const double appends = is_own ? mix.appends : 0, writes = is_own ? 1 - mix.scans : 1;
+  const double deletes = is_own ? mix.deletes : 0;
   const double single = 1 - mix.transactions, plain = single * (1 - mix.counters) * (1 - mix.sets);
   std::map<Function, double> shares{
-      {Function::put, mix.transactions + plain * (writes - appends)},
+      {Function::put, mix.transactions + plain * (writes - appends - deletes)},
+      {Function::del, plain * deletes},
       {Function::append, plain * appends},
       {Function::add, single * writes * mix.counters},
       {Function::insert, single * writes * (1 - mix.counters) * mix.sets}};

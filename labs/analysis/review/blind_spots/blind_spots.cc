@@ -268,7 +268,8 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   const auto counts_twice = [&]() -> std::optional<BlindSpot> {
     if (!write.is_delivered() || write.is_marked() || !write.accumulates()) return std::nullopt;
     return spot("counts twice if a message comes again",
-                "Note each message's `{id}` in the same transaction, and never delete that.");
+                "Note each message's `{id}` in the same transaction, with a value such as 1, and "
+                "never delete that.");
   };
   if (write.timing != Timing::message) return counts_twice();
   if (must_be_fresh) return spot("a subscriber writes after the user's answer", kReadOriginal);

@@ -180,8 +180,7 @@ bool can_become(const KeyChange& change, const std::string& value) {
   if (!change.replacement) return false;
   const std::string& written = *change.replacement;
   if (!value.empty()) return written == value || mentions(written, "{");
-  constexpr std::array<std::string_view, 3> kMayBeEmpty{"{result}", "{item}", "{token}"};
-  return without_placeholders(written, kMayBeEmpty).empty();
+  return may_be_empty(written);
 }
 
 std::string without_placeholders(std::string pattern, std::span<const std::string_view> names) {

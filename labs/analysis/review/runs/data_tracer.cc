@@ -118,7 +118,7 @@ bool can_lose_mark(const DataUses& uses, const DataUse& marked) {
          std::ranges::any_of(uses, [&](const DataUse& use) {
            return can_hit(uses, use, mark) &&
                   (use.function == Function::del ||
-                   (use.function == Function::put && use.value.empty()));
+                   (use.function == Function::put && may_be_empty(use.value)));
          });
 }
 
@@ -190,6 +190,7 @@ class DataTracer {
     // The message of a change feed has the key's new value, and not what was added to it.
     void become_change(std::size_t write) {
       if (function == Function::add) std::tie(value, counter) = std::pair(kNewNumber, write);
+      if (function == Function::del) value.clear();
       function = Function::send;
       is_of_feed = true;
     }
@@ -243,7 +244,8 @@ class DataTracer {
                .function = Function::call,
                .key = "{key}",
                .value = "{value}"}};
-    if (visit.request == handlers::kRead) flow.function = Function::get;
+    if (visit.request == handlers::kRead)
+      std::tie(flow.function, flow.value) = std::pair(Function::get, "");
     if (visit.request == handlers::kWrite) flow.function = Function::put;
     if (visit.request == handlers::kPublish) flow.function = Function::send;
     if (visit.is_from_users) return flow;
@@ -269,6 +271,7 @@ class DataTracer {
       if (function == Function::insert) part.key = "set:{key}";
       if (all.reads()) flows.front().rate -= part.rate;
       else part.function = function;
+      if (part.function == Function::del) part.value.clear();
       flows.push_back(part);
     }
     return flows;
@@ -282,6 +285,7 @@ class DataTracer {
     flow.is_in_timer = flow.timing == DataUse::Timing::timer && flow.path.empty();
     flow.shard_key = flow.action.scatters ? "" : flow.key;
     if (flow.service->kind->descriptor.routes_to_cells) flow.cell_key = flow.key;
+    else if (flow.service->cells == 1) flow.cell_key.clear();  // From there, it may reach any cell.
     flow.action = {};
     flow.note_test(flow.action);
     flow.result.clear();

@@ -40,6 +40,12 @@ bool is_minus_sign(const std::string& outline, std::size_t at) {
 
 }  // namespace
 
+bool may_be_empty(std::string value) {
+  for (const std::string_view placeholder : {"{result}", "{item}", "{token}"})
+    value = strings::replace_all(value, placeholder, "");
+  return value.empty();
+}
+
 bool can_be_same_key(const std::string& pattern, const std::string& other) {
   const std::string a = key_outline(pattern), b = key_outline(other);
   const auto end_of_number = [](const std::string& text, std::size_t from) {

@@ -163,6 +163,8 @@ bool is_seldom_under_way(const DataUses& uses, const DataUse& write);
 
 double value_count_of(const world::Group& origin);  // 0: each request has a value of its own.
 bool can_be_same_key(const std::string& pattern, const std::string& other);
+// A key with an empty value counts as absent, so such a value is no mark.
+bool may_be_empty(std::string value);
 inline bool mentions(std::string_view text, std::string_view placeholder) {
   return text.find(placeholder) != text.npos;
 }

@@ -548,6 +548,10 @@ const KnownDesign kCostlyDesigns[] = {
     {"new-rows-come-on-top-of-old-ones", "", "grows longer in a week"},
     {"two-of-three-rare-steps", "", "If that always runs"},
     {"slow-timer-writes-nothing", "", "within 1.0 ms.\n"},
+    {"mark-is-an-empty-lookup", "", "counts twice if a message comes again"},
+    {"mark-is-a-deleted-value", "", "changes `bonusa` without any check"},
+    {"mark-is-the-value-of-a-delete", "rules", "may be deleted or empty"},
+    {"cells-share-a-log", "rules", "separately in each cell"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
