@@ -15,6 +15,7 @@ struct Design {
   Requirements requirements;
   Assumptions assumptions;
   std::vector<BadRequirement> unread{};  // They are not among `requirements`.
+  bool follows_peak = false;             // Its runs begin with a peak: see variants/after_peak.h.
 };
 
 // Throws guide::BadLab, which may be a BadRequirement. So do the others.

@@ -5,6 +5,7 @@
 #include "labs/analysis/review/trials/cost.h"
 #include "labs/analysis/review/trials/effects.h"
 #include "labs/analysis/review/trials/worst_case.h"
+#include "labs/analysis/review/variants/after_peak.h"
 #include "labs/analysis/review/wording.h"
 #include "mechanisms/interfaces/endpoint/versions.h"
 
@@ -183,6 +184,12 @@ const std::vector<Examination::Variant>& Examination::other_occasions() {
     milder.requirements.lower_peaks.clear();
     stages.push_back({std::make_unique<Examination>(runner_, milder),
                       "This verdict is for the peak of " + wording::rate(peak) + "."});
+  }
+  for (const auto& [design, occasion] : designs_after_peak(design_, usual(), peak())) {
+    auto later = std::make_unique<Examination>(runner_, design);
+    later->worst_cases_.emplace();
+    later->occasions_.emplace();
+    stages.push_back({std::move(later), occasion});
   }
   if (written_.text == design_.text) return stages;
   const std::string advice = " To review only the new version, make that version 1.";

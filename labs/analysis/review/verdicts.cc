@@ -391,6 +391,9 @@ Judgment judge_runs(Examination& examination, Topic topic, const Judgment& befor
 Judgment judge_other_occasions(Examination& examination, Topic topic, Judgment worst) {
   for (const auto& [variant, occasion, is_only_for_misses, only_topic] :
        examination.other_occasions()) {
+    // A search does not begin with a peak, and the bill counts the time after one by its share.
+    if (variant->design().follows_peak && (topic == Topic::consistency || topic == Topic::budget))
+      continue;
     Judgment other = judge(*variant, topic);
     other.verdict.sentence += " " + occasion;
     if (other.verdict.status == Status::missed) return other;

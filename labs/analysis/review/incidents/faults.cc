@@ -204,11 +204,6 @@ std::vector<Experiment> phases_of_release(Experiment experiment, const Design& d
   return phases;
 }
 
-bool takes_locks(const world::Group& group) {
-  return std::ranges::any_of(
-      group.connections, [](const core::Connection& to) { return to.calls && to.offer.is_lock(); });
-}
-
 // The worst moment for a node to die is when others must wait for its lock to expire.
 void await_use_of_lock(Experiment& experiment, const Baseline& baseline, const Nodes& victims) {
   for (const core::NodeId victim : victims) {
@@ -349,6 +344,11 @@ double highest_floor(const Design& design) {
 
 }  // namespace
 
+bool takes_locks(const world::Group& group) {
+  return std::ranges::any_of(
+      group.connections, [](const core::Connection& to) { return to.calls && to.offer.is_lock(); });
+}
+
 bool has_adapted(const Experiment& one, const Experiment& other) {
   const auto roles_in = [](const Experiment& run, const world::Group& group) {
     std::multiset<std::string_view> roles;
@@ -425,7 +425,6 @@ Baseline::Baseline(Runner& runner, const Design& reviewed, const LoadResult& loa
     warm_up(*warm, design);
     if (has_adapted(*warm, cold)) await_scaling_in(*warm, design, kBriefEffort.events);
     calm = measure_until_stable(*warm, design, {.requests = 1000, .events = kBriefEffort.events});
-    // The roles of a group with locks change with each request.
     const bool has_scaled_out = surge == 1 && load.settled && has_adapted(*warm, *load.settled) &&
                                 std::ranges::none_of(warm->system().groups, takes_locks);
     const bool is_faithful =

@@ -83,6 +83,8 @@ struct Impact {
 
 // Whether some group has other roles in one run, as when an autoscaler has put more nodes in service.
 bool has_adapted(const Experiment& one, const Experiment& other);
+// The roles of such a group change with each request, so they do not tell whether it has adapted.
+bool takes_locks(const world::Group& group);
 
 // More failures than the calm system has, beyond what chance explains.
 bool is_worse(const outcome::Outcome& outcome, const outcome::Outcome& calm);

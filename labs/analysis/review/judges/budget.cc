@@ -3,12 +3,23 @@
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/cost.h"
+#include "labs/analysis/review/variants/after_peak.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
 
 namespace review {
 namespace {
+
+// Nodes that outstay a peak may be farther from their callees than those that are always there.
+double price_of_cooldowns(Examination& examination) {
+  const std::optional<Design> later = while_scaled_out(examination.design());
+  if (!later) return 0;
+  const LoadResult load =
+      measure_briefly(examination.runner(), *later, examination.usual().point.rate);
+  const double more = price_of_traffic(later->assumptions, load.usage) - examination.cost().traffic;
+  return share_of_time_scaled_out(examination.design()) * std::max(0.0, more);
+}
 
 // What the peak of each week adds to a month's traffic and storage.
 double price_of_peaks(Examination& examination) {
@@ -22,7 +33,8 @@ double price_of_peaks(Examination& examination) {
   // A peak that never ended would soon only overwrite its keys, so each hour of it would seem cheap.
   busy.requirements.load = mean_load(examination.design().requirements);
   const double storage = cost_of(busy, examination.usual()).storage - usual.storage;
-  return std::max(0.0, share * (always.traffic - usual.traffic) +
+  return price_of_cooldowns(examination) +
+         std::max(0.0, share * (always.traffic - usual.traffic) +
                            std::max(storage, share * (always.storage - usual.storage)));
 }
 

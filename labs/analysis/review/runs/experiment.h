@@ -75,6 +75,7 @@ class Experiment final : public check::TrialRun {
   void remove_listener(record::Listener& listener) { world_.remove_listener(&listener); }
 
   core::Time now() const { return world_.now(); }
+  bool has_users() const { return has_users_; }
   bool sends_load(const world::Group& group) const {
     return std::ranges::count(users_, group.name) > 0;
   }

@@ -7,6 +7,7 @@
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
+#include "labs/analysis/review/variants/after_peak.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
@@ -470,6 +471,7 @@ LoadResult measure_until_stable(Experiment& experiment, const Design& design,
 }
 
 void warm_up(Experiment& experiment, const Design& design) {
+  const bool is_new = !experiment.has_users();
   experiment.start_users();
   const Pace full = experiment.pace();
   // Clients take a while to find a distant leader, under any load.
@@ -486,6 +488,9 @@ void warm_up(Experiment& experiment, const Design& design) {
   }
   experiment.run_for(design.assumptions.warm_up + std::min(3 * longest_work(experiment.system()),
                                                            10 * affordable_time(experiment)));
+  if (!is_new || !design.follows_peak) return;
+  go_through_peak(experiment, design);
+  warm_up(experiment, design);
 }
 
 void warm_caches_as_in(const LoadResult& trial, Experiment& experiment, const Design& design) {
@@ -495,6 +500,7 @@ void warm_caches_as_in(const LoadResult& trial, Experiment& experiment, const De
 }
 
 void await_scaling_in(Experiment& experiment, const Design& design, double events) {
+  if (design.follows_peak) return;
   for (const world::Group& group : design.system.groups) {
     const core::WorkerSettings& workers = group.kind->descriptor.workers;
     const std::string name(workers.cooldown), own = setting_of(group, name);
