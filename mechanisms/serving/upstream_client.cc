@@ -487,6 +487,9 @@ void UpstreamClient::end(Step& step, Calls::Entry* it, Reply reply, core::NodeId
   } else {
     sample(step, metrics_->failed, 1, call.last_target);
     sample(step, metrics_->failure_time, core::to_ms(step.now - call.began), call.last_target);
+    // A lock service is silent for as long as somebody else holds the lock.
+    if (call.request.function == Function::acquire && reply.status == Status::timed_out)
+      reply.reason = failure(reply.status, "does not grant the lock in time").reason;
     reply.reason = reason_for(reply);
     // A store that was built anew counts its versions from the start, so nothing that it says seems newer.
     if (reply.status == Status::moved && call.gathering == 0) table_.shards.clear();

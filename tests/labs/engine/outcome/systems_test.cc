@@ -268,6 +268,15 @@ TEST(Outcome, ALockIsNamedAndNotTheCallThatItDelays) {
   EXPECT_EQ(present(run).endpoint("pay").reason, "calls from `api` to `locks` use up the time");
 }
 
+TEST(Outcome, ALockThatIsNotGrantedIsNoSilentNode) {
+  SystemRun run(users_of_api("rate = 60") +
+                group("api", "service", 1,
+                      "on.pay = \"locks.acquire all; wait 20ms\"\nsettings = { workers = 500 }") +
+                group("locks", "coordination", 3));
+  run.run_for(10s);
+  EXPECT_EQ(present(run).endpoint("pay").reason, "`locks` does not grant the lock in time");
+}
+
 TEST(Outcome, TheQueueOfACallerIsNamedAndNotTheCallThatItDelays) {
   SystemRun run(users_of_api("rate = 200, request = { view = 4, report = 1 }") +
                 group("api", "service", 1,
