@@ -31,6 +31,13 @@ std::string requests_to(const std::vector<std::string>& endpoints) {
 // Its broker may have dropped some of them. That shows only once the subscriber has caught up.
 bool is_late(const Subscription& messages) { return messages.oldest_age > kLongWait; }
 
+double worst_share_in(const Outcome& stretch) {
+  double worst = 0;
+  for (const Endpoint& endpoint : stretch.endpoints)
+    worst = std::max(worst, endpoint.requests.failed_share());
+  return worst;
+}
+
 class Narrator {
  public:
   Narrator(const Account& account, core::Time from, core::Time until)
@@ -52,7 +59,7 @@ class Narrator {
     if (!all_.violations.empty()) tell_violations();
     for (const Outage& outage : told) {
       say(outage_sentence(outage), health_in(outage));
-      if (&outage == &told.front()) tell_cause();
+      if (&outage == &told.front()) tell_cause(outage);
     }
     if (outages_.size() > told.size())
       say("The run also had " +
@@ -127,9 +134,16 @@ class Narrator {
         Health::failing);
   }
 
-  void tell_cause() {
-    if (const auto headline = account_.recent(summary_.worst).headline())
-      say("At its worst, at " + time_text(summary_.worst) + ": " + headline->text);
+  void tell_cause(const Outage& outage) {
+    const Outcome stretch = account_.recent(summary_.worst);
+    const auto headline = stretch.headline();
+    if (!headline) return;
+    // That stretch may be longer than the outage, or reach beyond it. Then fewer of its requests fail.
+    const bool is_diluted = stretch.all.failed > 0 &&
+                            worst_share_in(stretch) + 0.005 < requests_in(outage).failed_share();
+    say((is_diluted ? "In the " + seconds_text(stretch.until - stretch.from) + " up to "
+                    : "At its worst, at ") +
+        time_text(summary_.worst) + ": " + headline->text);
   }
 
   void tell_totals() {

@@ -43,6 +43,9 @@ TEST(Outcome, AnOutageIsSeenBeforeItsTimeoutsAndKeepsThemAfterTheRecovery) {
   EXPECT_EQ(summarize(account).verdict,
             "100 % of view requests failed for 1.0 s, from 3.0 s to 4.0 s, after `crash api; skew "
             "users +1ms`.");
+  // Its stretch is longer than the outage, so its share is not the worst one.
+  EXPECT_TRUE(summarize(account).details.at(0).starts_with("In the 2.0 s up to "))
+      << summarize(account).details.at(0);
 }
 
 TEST(Outcome, BlamesACrashForTheSlowRequestsThatItHasCutOff) {
