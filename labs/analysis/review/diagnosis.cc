@@ -162,7 +162,11 @@ std::vector<std::string> other_saturated_groups(const LoadResult& load) {
 }
 
 // For a request that has spent most of its time in the network.
-std::string describe_distance(const SlowRequests& slow) {
+std::string describe_distance(const SlowRequests& slow, const LoadResult& load) {
+  if (const std::string card = slow_network_card(load, {slow.caller.group, slow.callee.group});
+      !card.empty())
+    return "The slowest requests wait for their bytes to pass a link or the network card of " +
+           wording::group(card) + ".";
   const auto end = [&](const record::NodeInfo& node) {
     const std::string name = wording::group(node.group);
     if (slow.caller.location.region == slow.callee.location.region) return name;
@@ -509,7 +513,7 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
     if (is_cache(group)) stores.insert(group.name);
   std::string where = "The slowest requests wait for " + awaited(hop) + ".", reason;
   if (slow && traced == nullptr && !slow->callee.group.empty()) {
-    where = describe_distance(*slow);
+    where = describe_distance(*slow, load);
   } else if (const world::Group* const lock = slowest_lock(load, hop);
              lock != nullptr && slow && slow->share_of(requests::Cause::lock) > 0.5) {
     where = "The slowest requests wait for " + awaited(*lock) + ".";

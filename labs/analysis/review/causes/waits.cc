@@ -61,6 +61,19 @@ const world::Group* most_awaited_by(const LoadResult& load, std::string group) {
   }
 }
 
+std::string slow_network_card(const LoadResult& load, const std::set<std::string>& groups) {
+  const double length_ms = core::to_ms(load.outcome.until - load.outcome.from);
+  std::string slowest;
+  double longest_ms = load.tail.median_ms / 4;
+  for (const outcome::NodeLoad& node : load.outcome.nodes) {
+    if (!groups.contains(node.group) || node.fullest != core::Resource::network || node.calls == 0)
+      continue;
+    const double ms = node.fullest_share * length_ms / static_cast<double>(node.calls);
+    if (ms > longest_ms) std::tie(slowest, longest_ms) = std::pair(node.group, ms);
+  }
+  return slowest;
+}
+
 bool is_near_its_queueing_limit(const LoadResult& load, const world::Group& group) {
   return group.contract.max_rate > 0 && has_any_setting(group, "limit.by=leaky_queue") &&
          std::ranges::any_of(load.outcome.nodes, [&](const outcome::NodeLoad& node) {

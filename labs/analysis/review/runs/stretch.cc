@@ -424,8 +424,16 @@ Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcom
     if (!system.find(calls.callee)->contract.offer.is_lock() ||
         std::ranges::none_of(trace_locks(system), is_shared))
       continue;
-    const double waiting = calls.waited_ms() / core::to_ms(outcome.until - outcome.from),
-                 utilization = std::sqrt(waiting * waiting + 2 * waiting) - waiting;
+    const double waiting = calls.waited_ms() / core::to_ms(outcome.until - outcome.from);
+    double utilization = std::sqrt(waiting * waiting + 2 * waiting) - waiting;
+    // Under a light load, most of that wait is a round trip and no queue. But a lock is in use only while some
+    // request is open, unless a subscriber or a timer takes it.
+    const auto is_awaited = [](const DataUse& lock) {
+      return lock.timing == DataUse::Timing::awaited;
+    };
+    if (std::ranges::all_of(trace_locks(system), is_awaited))
+      utilization =
+          std::min(utilization, outcome.all.waited_ms / core::to_ms(outcome.until - outcome.from));
     if (utilization > busiest.utilization)
       busiest = {.group = calls.callee, .utilization = utilization};
   }

@@ -7,13 +7,38 @@
 #include "labs/text/strings.h"
 
 namespace review {
+namespace {
 
-std::string describe_hot_row(const LoadResult& load, const world::Group& store,
-                             double hottest_share) {
-  world::System system = load.system;  // Whose users are started by a command.
+// In a trial, they are started by a command.
+world::System with_active_users(const LoadResult& load) {
+  world::System system = load.system;
   for (world::Group& users : system.groups)
     if (is_users(users) && load.outcome.requests_of(users.name) != nullptr)
       change_settings(users, {{std::string(users.kind->descriptor.load.active), "true"}});
+  return system;
+}
+
+// Of the keys that handlers spell out, with its share of the calls to the busiest group.
+HottestKey hottest_fixed_key(const LoadResult& load) {
+  const world::System system = with_active_users(load);
+  std::map<std::string, double> rates;
+  double all = 0;
+  for (const DataUse& use : trace_data(system, load.actions)) {
+    if (use.path.empty() || use.path.back().callee != system.find(load.busiest.group)) continue;
+    all += use.rate * use.reach;
+    if (!use.key.empty() && !mentions(use.key, "{")) rates[use.key] += use.rate * use.reach;
+  }
+  HottestKey hottest;
+  for (const auto& [key, rate] : rates)
+    if (rate > hottest.share * all) hottest = {key, rate / all};
+  return hottest;
+}
+
+}  // namespace
+
+std::string describe_hot_row(const LoadResult& load, const world::Group& store,
+                             double hottest_share) {
+  const world::System system = with_active_users(load);
   const auto hottest_key_of = [&](const DataUse& use) {
     return strings::replace_all(use.key, "{key}", load.hottest_key.key);
   };
@@ -52,12 +77,14 @@ std::string describe_hot_lock(const LoadResult& load, const world::Group& locks)
 }
 
 std::string describe_hot_key(const LoadResult& load) {
-  const auto& [key, share] = load.hottest_key;
+  const HottestKey fixed = hottest_fixed_key(load);
+  const bool is_fixed = fixed.share > load.hottest_key.share;
+  const auto& [key, share] = is_fixed ? fixed : load.hottest_key;
   const Busiest& busiest = load.busiest;
   const auto nodes = static_cast<double>(load.system.find(busiest.group)->count);
   if (2 * share * nodes * busiest.group_utilization < busiest.utilization) return "";
-  return " " + wording::percent(share) + " of the requests are for the key " + wording::group(key) +
-         ", and more nodes would not share those.";
+  return " " + wording::percent(share) + (is_fixed ? " of its calls" : " of the requests") +
+         " are for the key " + wording::group(key) + ", and more nodes would not share those.";
 }
 
 }  // namespace review

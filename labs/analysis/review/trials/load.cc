@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/trials/hot_keys.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
@@ -50,6 +51,15 @@ bool has_had_answer(const Experiment& experiment, const outcome::Connection& cal
 }
 
 void name_fullest_queue(const LoadResult& load, LoadPoint& point) {
+  // The transactions that queue for a row fill any pool on their way, too.
+  for (const world::Group& store : load.system.groups)
+    if (!point.holds && std::max(point.utilization, load.lock.utilization) < kNearlyFull &&
+        holds_data(store) &&
+        (store.name == load.contended_store || !describe_hot_row(load, store).empty())) {
+      point.queue = "row lock in " + wording::group(store.name);
+      point.queue_utilization = 1;
+      return;
+    }
   const double utilization = std::max(load.lock.utilization, load.pool.utilization);
   // A pool is also full if its callee is.
   const bool is_symptom = point.utilization >= kNearlyFull && utilization > load.lock.utilization &&
@@ -415,8 +425,8 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
       .busiest = load.busiest.group,
       .utilization = load.busiest.utilization,
       .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
-  name_fullest_queue(load, load.point);
   if (!load.point.holds) load.contended_store = experiment.contended_store(from);
+  name_fullest_queue(load, load.point);
   if (load.failures.are_too_many() && load.busiest.utilization < kNearlyFull)
     load.busiest_in_outage = busiest_while_failing(experiment, load.outcome);
   load.point.is_rough = (fullest_queue(load) > kQueuesUp || load.tail.relative_error > 0.08) &&

@@ -252,7 +252,9 @@ TEST(NamedCause, IsAHotKeyOnlyIfThatExplainsTheHotNode) {
                         design("{key}", skewed, requirements)));
   const std::string summary = summary_of(
       quick_review(design("all", "keys = { count = 1000, skew = 0 }", {{"load", "500/s"}})));
-  EXPECT_TRUE(summary.contains("one node of `index`") && !summary.contains("the key")) << summary;
+  EXPECT_TRUE(summary.contains("one node of `index`") && summary.contains("for the key `all`") &&
+              !summary.contains("of the requests are for the key"))
+      << summary;
 }
 
 // In M/M/10 at 90 %, the requests at the 99th percentile have spent 52 % of their time in the queue.
@@ -504,6 +506,29 @@ TEST(NamedCause, IsNotWorkThatAStorePutsOffOnPurpose) {
           "{ name = 'db', kind = 'multi-leader', count = 3, settings.sync_every = '2m' }",
       {}));
   EXPECT_EQ(report.verdicts.back().status, Status::met) << summary_of(report);
+}
+
+TEST(NamedCause, IsTheNetworkCardThatLargeValuesPass) {
+  const auto uploads_at = [](const std::string& load) {
+    return small_design(
+        "value_bytes = '1MB'",
+        service("api", "count = 1, machine.network_bandwidth = '25MB', on.save = 'db.put'") +
+            "{ name = 'db', kind = 'database', count = 1 }",
+        {{"load", load}, {"latency", "p99 < 60 ms"}});
+  };
+  EXPECT_TRUE(ends_as(Status::missed, "or the network card of `api`.", uploads_at("4/s")));
+  EXPECT_TRUE(ends_as(Status::missed, "library of `db` repeats slow calls", uploads_at("12/s")));
+}
+
+TEST(NamedCause, IsAKeyThatAHandlerSpellsOut) {
+  EXPECT_TRUE(
+      ends_as(Status::missed, "100 % of its calls are for the key `top`",
+              small_design(
+                  "",
+                  api("on.view = 'index.find top'") +
+                      service("index",
+                              "shards = 4, count = 1, settings.workers = 1, on.find = 'work 15ms'"),
+                  {})));
 }
 
 TEST(FaultTable, HasOneRowForAllPairsOfGroups) {
