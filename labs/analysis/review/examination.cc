@@ -215,6 +215,15 @@ const std::vector<Soak>& Examination::soaks() {
   return soaks_.emplace(run_soaks(runner_, design_, loads));
 }
 
+const LoadResult& Examination::settled(const LoadResult& trial) const {
+  constexpr double kSlower = 1.15;
+  const auto index = static_cast<std::size_t>(&trial - loads_.data());
+  if (!soaks_ || index >= soaks_->size() || soaks_->front().settles_after == core::Duration{})
+    return trial;
+  const LoadResult& soak = (*soaks_)[index].load;
+  return soak.point.holds && soak.tail.ms > kSlower * trial.tail.ms ? soak : trial;
+}
+
 const std::vector<OtherSeed>& Examination::other_seeds(const LoadResult& trial) {
   const double rate = trial.point.rate;
   if (!other_seeds_.contains(rate))

@@ -35,6 +35,8 @@ class Examination {
   Cost cost();
   // At the usual load and at the peak, as far as they hold in their own trials.
   const std::vector<Soak>& soaks();
+  // For usual() or peak(): its soak instead, if that is known, and the system is slower once it has settled.
+  const LoadResult& settled(const LoadResult& trial) const;
   const std::vector<OtherSeed>& other_seeds(const LoadResult& trial);
   // Of trials/worst_case.h.
   struct Variant {

@@ -10,6 +10,7 @@ struct Judgment {
   Causes causes{};
   double shortfall = 0;  // How far it is from being met. Only for comparing two of one topic.
   std::size_t disasters_survived = 0;  // Of those that it must, from the smallest.
+  std::optional<LoadPoint> timed{};    // For latency: the run whose figure it quotes.
 };
 
 inline constexpr double kFarOff = 1e9;  // The shortfall of a system that fails without any fault.

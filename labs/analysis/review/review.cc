@@ -138,6 +138,7 @@ class Reviewer {
     report_.load.curve = required_points(examination_);
     for (const Topic topic : {Topic::load, Topic::latency, Topic::budget}) judge_if_required(topic);
     begin("Looking for the knee", 0.15);
+    show_quoted_figures();
     if (!show_failed_soaks() && options_.is_thorough) add_knee();
     begin("Searching for stale reads", 0.2);
     judge_if_required(Topic::consistency);
@@ -158,6 +159,20 @@ class Reviewer {
     collect();
   }
 
+  // Where a soak is slower than the shorter run, the table must agree with the verdict on latency.
+  void show_quoted_figures() {
+    std::vector<LoadPoint> quoted{examination_.settled(examination_.usual()).point,
+                                  examination_.settled(examination_.peak()).point};
+    if (judgments_.contains(Topic::latency))
+      if (const auto& timed = judgments_[Topic::latency].timed) quoted.push_back(*timed);
+    for (LoadPoint& row : report_.load.curve)
+      for (LoadPoint point : quoted)
+        if (row.holds && point.holds && std::abs(point.rate / row.rate - 1) < 1e-6) {
+          point.rate = row.rate;  // Without rounding errors.
+          row = point;
+        }
+  }
+
   // If only a long run fails, the short runs of a curve would all seem to hold. Returns whether one has.
   bool show_failed_soaks() {
     if (!examination_.known_soaks()) return false;
@@ -175,7 +190,11 @@ class Reviewer {
     if (!examination_.peak().depends_on_rate || !diagnose_data(examination_.design()).empty())
       return;
     LoadTest& test = report_.load;
-    find_knee(runner_, examination_.design(), test);
+    Design design = examination_.design();
+    if (const auto& soaks = examination_.known_soaks(); soaks && !soaks->empty())
+      design.assumptions.warm_up =
+          std::max(design.assumptions.warm_up, soaks->front().settles_after);
+    find_knee(runner_, design, test);
     Verdict& verdict = report_.verdicts.front();
     const auto knee = std::ranges::find(test.curve, test.knee, &LoadPoint::rate);
     if (knee == test.curve.end()) return;

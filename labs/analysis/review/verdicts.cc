@@ -396,6 +396,7 @@ Judgment judge_other_occasions(Examination& examination, Topic topic, Judgment w
       continue;
     Judgment other = judge(*variant, topic);
     other.verdict.sentence += " " + occasion;
+    other.timed = worst.timed;  // The table is not for that occasion.
     if (other.verdict.status == Status::missed) return other;
     if (other.verdict.status != Status::met && worst.verdict.status == Status::met) worst = other;
   }

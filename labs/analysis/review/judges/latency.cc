@@ -24,7 +24,17 @@ std::string scope_of_latency(const LoadResult& load, const Requirements::Latency
          (required.of == Of::reads ? "writes." : "reads.");
 }
 
-Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
+std::string doubt_about_tail(const LoadResult& load, double limit_ms) {
+  // Such a run is cut short, which is why its percentile is imprecise.
+  if (!load.point.holds)
+    return "But that may not last, since it does not hold the load. Fix that first.";
+  return std::string(2 * load.tail.ms < limit_ms
+                         ? "But the slowest are few or come in bursts, and so a longer run may "
+                         : "But that is so near the limit that a longer run may ") +
+         (load.tail.ms <= limit_ms ? "miss" : "meet") + " it. Give it more headroom.";
+}
+
+Judgment judge_tail(Examination& examination, const LoadResult& load) {
   const Requirements::Latency& required = *examination.design().requirements.latency;
   const double limit_ms = core::to_ms(required.limit);
   const double tail_ms = load.tail.ms;
@@ -48,16 +58,11 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   const bool may_be_bad_luck = load.point.holds && load.point.is_rough && !load.tail.is_certain &&
                                tail_ms * (1 - 2.3 * load.tail.relative_error) <= limit_ms;
   if ((tail_ms <= limit_ms || may_be_bad_luck) && !load.point.waits_grow)
-    return {.verdict = verdict_of(
-                Status::not_measured, figure,
-                sentence +
-                    (2 * tail_ms < limit_ms
-                         ? " But the slowest are few or come in bursts, and so a longer run may "
-                         : " But that is so near the limit that a longer run may ") +
-                    (tail_ms <= limit_ms ? "miss" : "meet") + " it. Give it more headroom.",
-                load.point.run),
-            .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
-            .shortfall = tail_ms};
+    return {
+        .verdict = verdict_of(Status::not_measured, figure,
+                              sentence + " " + doubt_about_tail(load, limit_ms), load.point.run),
+        .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
+        .shortfall = tail_ms};
   Judgment missed = missed_for(
       {load.point.holds || load.queue.subscription
            ? diagnose_latency(examination.runner(), examination.design(), load)
@@ -72,9 +77,16 @@ Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
   return missed;
 }
 
+Judgment judge_latency_at(Examination& examination, const LoadResult& load) {
+  Judgment judgment = judge_tail(examination, load);
+  judgment.timed = load.point;
+  return judgment;
+}
+
 // A miss counts before a doubt, and of two runs that meet it the slower one.
 Judgment judge_latency(Examination& examination) {
-  const LoadResult &peak = examination.peak(), &usual = examination.usual();
+  const LoadResult &peak = examination.settled(examination.peak()),
+                   &usual = examination.settled(examination.usual());
   const double limit_ms = core::to_ms(examination.design().requirements.latency->limit);
   // The table shows a soak that does not hold in place of the shorter run.
   if (const auto& soaks = examination.known_soaks())
@@ -112,6 +124,7 @@ Judgment judge_latencies(Examination& examination) {
   further.erase(further.begin());
   Examination others(examination.runner(), rest);
   Judgment next = judge(others, Topic::latency);
+  next.timed = first.timed;  // The table has the first percentile.
   if (next.verdict.status == Status::missed) return next;
   const std::string both = first.verdict.sentence + " " + next.verdict.sentence;
   if (next.verdict.status == Status::met) next = first;

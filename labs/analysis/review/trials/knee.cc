@@ -53,7 +53,7 @@ void name_what_gives_way(const LoadPoint& bad, LoadTest& test) {
   else test.saturates = bad.utilization >= kGivesWay ? bad.busiest : "";
 }
 
-void narrow_down(Runner& runner, const Design& design, LoadTest& test) {
+void narrow_down(Runner& runner, const Design& design, LoadTest& test, int most_rounds) {
   std::vector<LoadPoint>& curve = test.curve;
   for (int round = 0;; ++round) {
     const auto first_bad = std::ranges::find(curve, false, &LoadPoint::holds);
@@ -64,7 +64,8 @@ void narrow_down(Runner& runner, const Design& design, LoadTest& test) {
     if (bad != nullptr && !bad->is_fragile) name_what_gives_way(*bad, test);
     const bool is_broken =
         good == nullptr && test.saturates.empty() && test.full_queue.empty() && round > 1;
-    if (round == 7 || is_broken || !add_points(runner, design, next_rates(good, bad), 0.02, curve))
+    if (round == most_rounds || is_broken ||
+        !add_points(runner, design, next_rates(good, bad), 0.02, curve))
       return;
   }
 }
@@ -105,10 +106,11 @@ Doubt gap_in_hidden_knee(Runner& runner, const Design& design, const LoadResult&
 }
 
 void find_knee(Runner& runner, const Design& design, LoadTest& test) {
-  constexpr int kMostSoaks = 4;
-  narrow_down(runner, design, test);
-  for (int soaks = 0; soaks < kMostSoaks && !confirm(runner, design, test); ++soaks)
-    narrow_down(runner, design, test);
+  constexpr int kRounds = 7, kMostSearches = 4;
+  narrow_down(runner, design, test, kRounds);
+  // If short runs keep misleading the search, it falls back on the lower points that it has.
+  for (int searches = 0; !confirm(runner, design, test); ++searches)
+    narrow_down(runner, design, test, searches < kMostSearches ? kRounds : 0);
   if (test.knee > 0)
     add_points(runner, design, {0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12,
                test.curve);

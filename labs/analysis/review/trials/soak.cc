@@ -158,6 +158,24 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
   return whole;
 }
 
+// Batches may change their rhythm for good, as after the first write that is not for a request.
+core::Duration time_to_settle(const Experiment& experiment, const LoadResult& run) {
+  constexpr std::uint64_t kEnough = 100;
+  constexpr double kSlower = 1.25;
+  const auto median_ms = [&](core::Time from, core::Time until) {
+    const outcome::Requests requests = experiment.requests(from, until);
+    return requests.answered() >= kEnough ? requests.percentile_ms(0.5) : std::nullopt;
+  };
+  const core::Time middle = run.outcome.from + run.usage.length / 2;
+  const std::optional<double> later = median_ms(middle, run.outcome.until);
+  core::Duration settled{};
+  for (core::Duration age = 1s; age <= 16s && core::kStart + 2 * age < middle; age *= 2)
+    if (const auto early = median_ms(core::kStart + age / 2, core::kStart + age);
+        early && later > kSlower * *early && fullest_queue(run) <= kQueuesUp)
+      settled = 2 * age;
+  return settled;
+}
+
 // Subscribers and timers get their turn to delete what the last requests have written.
 void await_cleanup(Experiment& experiment, core::Duration period, core::Duration affordable) {
   const core::Duration wait = period + 3 * (outcome::kLongWait + longest_work(experiment.system()));
@@ -306,6 +324,9 @@ Soak soak_for(Runner& runner, Experiment experiment, const Design& design, const
   if (!is_peak) experiment.add_listener(census);
   Soak soak;
   soak.load = keep_running(experiment, design, window, soak);
+  if (!is_peak) soak.settles_after = time_to_settle(experiment, soak.load);
+  // That one step is no trend. gap_in_trends() has looked for one.
+  if (soak.settles_after > 0s && soak.load.point.holds) soak.load.point.waits_grow = false;
   const core::Duration horizon = from_seconds(is_peak ? design.requirements.peak_seconds : kWeek);
   if (soak.doubt.empty()) soak.doubt = gap_in_stability(experiment, design, soak.load, horizon);
   const Experiment under_load = experiment;  // What follows may slow it down.

@@ -20,6 +20,7 @@ struct Soak {
   std::string unbilled{};           // As in LoadResult.
   check::Lags rare_lags{};          // The longest to be expected in a week, or during its peak.
   std::optional<LoadPoint> worn{};  // After many more writes, if it is then busier.
+  core::Duration settles_after{};   // Until then, a young run is faster than it will stay. Often 0.
   Doubt doubt{};                    // What has not settled, and what to do.
   std::map<Topic, Doubt> doubts{};  // About one requirement only.
 

@@ -4,6 +4,7 @@
 #include "labs/analysis/review/diagnosis.h"
 #include "labs/analysis/review/incidents/faults.h"
 #include "labs/analysis/review/trials/knee.h"
+#include "labs/analysis/review/wording.h"
 #include "labs/output/review/tables.h"
 #include "tests/labs/analysis/review/designs.h"
 
@@ -633,6 +634,56 @@ TEST(LoadTable, NamesASaturatedStoreAndNotThePoolBeforeIt) {
                    {{"load", "1,200/s"}}));
   EXPECT_FALSE(report.load.curve.at(0).holds);
   EXPECT_EQ(report.load.curve.at(0).busiest + report.load.curve.at(0).queue, "db");
+}
+
+TEST(LoadTable, NamesTheRowThatTransactionsFightOver) {
+  const Report report = quick_review(
+      small_design("",
+                   api("on.buy = 'db.txn get sold add sold 1'") +
+                       "{ name = 'db', kind = 'database', count = 1, machine.sync = '3ms' }",
+                   {{"load", "300/s"}}));
+  EXPECT_EQ(report.load.curve.at(0).queue, "row lock in `db`") << summary_of(report);
+}
+
+// Four requests a second hold it for 20 ms each, and about 5 ms of round trips pass it on.
+TEST(LoadTable, GivesTheUseOfALockThatIsSeldomTaken) {
+  const Report report =
+      quick_review(small_design("",
+                                api("on.pay = 'locks.acquire all; wait 20ms'") +
+                                    "{ name = 'locks', kind = 'coordination', count = 3 }",
+                                {{"load", "4/s"}}));
+  EXPECT_NEAR(report.load.curve.at(0).queue_utilization, 4 * 0.025, 0.025);
+}
+
+// After ten seconds, its transactions fall into a slower rhythm of syncs for good.
+Design store_that_settles_late(const std::string& load) {
+  return small_design("",
+                      service("api", "count = 1, settings.workers = 500, on.save = 'db.put {id}'") +
+                          "{ name = 'db', kind = 'database', count = 1, machine.sync = '40ms' }",
+                      {{"load", load}, {"latency", "p99 < 30 ms"}}, {{"soak_events", "0.3"}});
+}
+
+TEST(LoadTable, HasTheFiguresOfASystemThatSettlesLate) {
+  const Design design = store_that_settles_late("400/s");
+  const Report report = quick_review(design);
+  Runner runner{.go_on = [] { return true; }};
+  Experiment plain(runner, design, 400);
+  plain.start_users();
+  plain.run_for(std::chrono::seconds(20));
+  const double later_ms = measure_window(plain, design, std::chrono::seconds(10)).tail.ms;
+  EXPECT_NEAR(report.load.curve.at(0).tail_ms, later_ms, 0.05 * later_ms);
+  EXPECT_EQ(report.verdicts.back().figure, wording::milliseconds(report.load.curve.at(0).tail_ms));
+}
+
+TEST(LoadTable, HasAKneeThatHoldsInALongRun) {
+  const Design design = store_that_settles_late("100/s");
+  const double knee = run_load_test(design).knee;
+  Runner runner{.go_on = [] { return true; }};
+  Experiment plain(runner, design, knee);
+  plain.start_users();
+  plain.run_for(std::chrono::seconds(20));
+  EXPECT_GT(knee, 500);
+  EXPECT_TRUE(measure_window(plain, design, std::chrono::seconds(10)).point.holds) << knee;
 }
 
 TEST(LoadTable, TellsARateLimitFromAQueueThatGrows) {
