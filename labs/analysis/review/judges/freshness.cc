@@ -1,7 +1,10 @@
 #include "labs/analysis/review/judges/freshness.h"
 
+#include <cmath>
+
 #include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/data_uses.h"
+#include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/strings.h"
@@ -183,24 +186,50 @@ core::Duration time_of_call(const DataUse& call) {
   return time_of_handler(*call.store, call.action.operation);
 }
 
+// How many calls one node of that group works on at a time.
+double slots_of(const world::System& system, const world::Group& group) {
+  const double workers = number_of(group, group.kind->descriptor.workers.count),
+               cores = system.machine_of(group).cores;
+  return std::min(workers > 0 ? workers : kCountless, cores > 0 ? cores : kCountless);
+}
+
+// How many calls of that step reach one node at once. The items of a fan-out may be shared out unevenly.
+double calls_per_node(Examination& examination, const DataUse& call) {
+  const double width = std::max(1.0, examination.usual().actions.of(call.step).frequency());
+  return call.action.each
+             ? std::min(width, 2 * std::ceil(width / static_cast<double>(call.store->count)))
+             : 1;
+}
+
 // It is held until its handler ends.
 core::Duration time_with_lock(Examination& examination, const DataUses& uses, const DataUse& held) {
   core::Duration time = time_of_handler(*held.service, held.step.handler);
   for (const DataUse& call : uses)
     if (call.function == core::Function::call && held.precedes(call) && call.timing == held.timing)
-      time += time_of_call(call);
+      time +=
+          time_of_call(call) *
+          std::max(1L, std::lround(std::ceil(calls_per_node(examination, call) /
+                                             slots_of(examination.design().system, *call.store))));
   return std::max(time, measured_time_of_job(examination, held));
 }
 
-bool takes_one_at_a_time(const world::System& system, const world::Group& group) {
-  return number_of(group, group.kind->descriptor.workers.count) == 1 ||
-         system.machine_of(group).cores == 1;
-}
-
-// Whether that call takes a whole node of several, so that only a few other calls queue behind it.
-bool can_block_one_node(const world::System& system, const DataUse& call) {
-  return call.function == core::Function::call && call.store->count > 1 &&
-         takes_one_at_a_time(system, *call.store);
+// For how long that call and those that come with it may take a whole node of several, so that only a few other
+// calls queue behind them. All timers may be due together. Calls that are no longer than `seen` are left out.
+core::Duration time_with_node(Examination& examination, const DataUses& uses, const DataUse& call,
+                              core::Duration seen) {
+  const auto is_long = [&](const DataUse& other) {
+    return other.function == core::Function::call && time_of_call(other) > seen;
+  };
+  if (!is_long(call) || call.store->count == 1) return {};
+  double calls = 0;
+  for (const DataUse& other : uses)
+    if (other.store == call.store && is_long(other) && !other.precedes(call) &&
+        !call.precedes(other) &&
+        (other.request == call.request ||
+         (other.period > core::Duration{} && call.period > core::Duration{})))
+      calls += calls_per_node(examination, other);
+  return time_of_call(call) *
+         std::lround(std::floor(calls / slots_of(examination.design().system, *call.store)));
 }
 
 // The runs have had a few draws of each job. Within a week, long ones may all reach that group together.
@@ -208,7 +237,7 @@ core::Duration time_for_all_jobs(const world::System& system, const world::Group
   core::Duration sum{};
   for (const Period& timer : timers_of(system))
     for (const auto& [name, handler] : handlers_behind(system, jobs_of(timer)))
-      if (name == group.name && takes_one_at_a_time(system, group))
+      if (name == group.name && slots_of(system, group) == 1)
         sum += time_of_handler(group, handler);
   return sum;
 }
@@ -243,9 +272,9 @@ Delay longest_wait_for_others(Examination& examination, const DataUses& uses,
         is_needed_in(uses, other, &DataUse::meets))
       consider(time_of_step(other.action), "a row", other);
     // If the runs have had so long a lag, they have met that call.
-    if (can_block_one_node(system, other) && time_of_call(other) > seen &&
-        is_needed_in(uses, other, &DataUse::has_same_store))
-      consider(time_of_call(other), "a node of " + wording::group(other.store->name), other);
+    if (other.store != nullptr && is_needed_in(uses, other, &DataUse::has_same_store))
+      consider(time_with_node(examination, uses, other, seen),
+               "a node of " + wording::group(other.store->name), other);
   }
   return longest;
 }

@@ -557,6 +557,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"mark-is-a-deleted-value", "", "changes `bonusa` without any check"},
     {"mark-is-the-value-of-a-delete", "rules", "may be deleted or empty"},
     {"cells-share-a-log", "rules", "separately in each cell"},
+    {"job-takes-both-workers", "", "a node of `idx` that `cron` holds"},
+    {"export-holds-a-lock-for-many-items", "", "up to 6.0 s for a lock that `api` holds"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
