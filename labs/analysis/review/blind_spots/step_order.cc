@@ -54,9 +54,17 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
     const auto depends_on_it = [&](const DataUse& use) {
       return use.action.is_conditional() && use.tested && uses[*use.tested].meets(claim);
     };
+    // A message comes again, and so does the turn of a quick timer.
+    const bool is_finished_soon = claim.timing == Timing::message ||
+                                  (claim.timing == Timing::timer && claim.period <= patience);
+    const auto checks_it = [&](const DataUse& use) {
+      return !is_finished_soon && (use.expected || use.required) && use.meets(claim) &&
+             use.request != claim.request;
+    };
     const bool excludes_others =
         claim.function == Function::create ||
-        (claim.writes() && (claim.is_key_guarded() || std::ranges::any_of(uses, depends_on_it)));
+        (claim.writes() && (claim.is_key_guarded() || std::ranges::any_of(uses, depends_on_it) ||
+                            std::ranges::any_of(uses, checks_it)));
     if (!excludes_others || is_undo(claim) || claim.has_new_keys() || claim.store == nullptr)
       continue;
     const auto lasts_too_long = [&](const Period& ttl) {

@@ -559,6 +559,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"cells-share-a-log", "rules", "separately in each cell"},
     {"job-takes-both-workers", "", "a node of `idx` that `cron` holds"},
     {"export-holds-a-lock-for-many-items", "", "up to 6.0 s for a lock that `api` holds"},
+    {"maintenance-flag-stays-up", "", "leaves `closed` behind"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
