@@ -442,7 +442,8 @@ Doubt gap_in_variants(const std::vector<Examination::Variant>& variants, Topic t
     if (only_topic.value_or(topic) != topic) continue;
     if (variant == nullptr) return {gap};
     const Verdict verdict = judge(*variant, topic).verdict;
-    if (verdict.status == Status::not_measured && !is_only_for_misses) return {gap, verdict.run};
+    if (verdict.status == Status::not_measured && !is_only_for_misses)
+      return {gap + " That trial leaves it open: \"" + verdict.sentence + "\"", verdict.run};
     if (verdict.status == Status::missed)
       return {gap + " The failed trial reports: \"" + verdict.sentence + "\"", verdict.run};
   }
