@@ -91,7 +91,10 @@ std::string describe_short_timeout(const LoadResult& load) {
          awaited(slowest_hop(load, users, /*counts_failures=*/false)) + advice;
 }
 
-std::string full_resource(const Busiest& busiest, const std::string& where) {
+std::string full_resource(const LoadResult& load, const Busiest& busiest,
+                          const std::string& where) {
+  if (const std::string link = narrow_link(load.system, load.outcome, busiest); !link.empty())
+    return "the " + link + " is saturated";
   if (busiest.resource == core::Resource::workers) return "all workers of " + where + " are busy";
   if (busiest.resource == core::Resource::inbox)
     return where + " handles as many messages at a time as its `concurrency` allows";
@@ -163,6 +166,10 @@ std::vector<std::string> other_saturated_groups(const LoadResult& load) {
 
 // For a request that has spent most of its time in the network.
 std::string describe_distance(const SlowRequests& slow, const LoadResult& load) {
+  if (const std::string link = narrow_link(load.system, load.outcome, load.busiest);
+      !link.empty() && load.busiest.utilization > 0.5)
+    return "The slowest requests wait for their bytes to pass the " + link + ", which is " +
+           wording::percent(load.busiest.utilization) + " busy.";
   if (const std::string card = slow_network_card(load, {slow.caller.group, slow.callee.group});
       !card.empty())
     return "The slowest requests wait for their bytes to pass a link or the network card of " +
@@ -195,7 +202,8 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
   if (slow.share_of(requests::Cause::disk) > 0.1 && holds_data(*load.system.find(group)))
     return {.weakness = {Type::bottleneck, group,
                          "The slowest requests queue for the disk of " + wording::group(group) +
-                             ". " + slow.breakdown(),
+                             ". " + slow.breakdown() +
+                             (load.conflicts.store == group ? describe_conflicts(load) : ""),
                          load.point.run}};
   return {
       .weakness = {Type::bottleneck, group,
@@ -208,6 +216,12 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
 
 Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) {
   const Busiest& busiest = load.busiest;
+  if (const std::string link = narrow_link(load.system, load.outcome, busiest); !link.empty())
+    return {.weakness = {Type::bottleneck, busiest.group,
+                         "The slowest requests queue for the " + link + ", which is " +
+                             wording::percent(busiest.utilization) + " busy." + breakdown,
+                         load.point.run},
+            .growth = busiest.utilization / 0.45};
   const bool is_hot = is_hot_spot(load);
   const std::string resource = busiest.resource == core::Resource::network
                                    ? "a link or the network card"
@@ -287,7 +301,8 @@ Cause diagnose_backlog(const LoadResult& load) {
       sentence += " Only some nodes of " + wording::group(group) +
                   " get messages, so more nodes alone will not help. Look for too few partitions, "
                   "or a hot key.";
-    else sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
+    else
+      sentence += " " + strings::capitalize(full_resource(load, full, wording::group(group))) + ".";
     if (full.resource == core::Resource::inbox && &hop != &subscriber)
       sentence += " Each waits for " + awaited(hop) + ".";
   } else if (behind.always_fails()) {
@@ -298,7 +313,7 @@ Cause diagnose_backlog(const LoadResult& load) {
     sentence += " Its nodes have room, so look for a hot key or too few partitions.";
   }
   if (const Busiest& other = load.busiest; other.utilization >= kSaturated && other.group != group)
-    sentence += " Also, " + full_resource(other, wording::group(other.group)) + ".";
+    sentence += " Also, " + full_resource(load, other, wording::group(other.group)) + ".";
   return {.weakness = {Type::backlog, group, sentence, load.point.load_run},
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
 }
@@ -318,7 +333,8 @@ bool is_held_back_by_pool(const LoadResult& load) {
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
-  if (is_held_back_by_pool(load))
+  const bool has_conflicts = !load.point.conflicting.empty();
+  if (is_held_back_by_pool(load) && !has_conflicts)
     return diagnose_full_pool(
         load.pool.calls.callee,
         load.occasion + ", " + load.pool.clause() +
@@ -328,7 +344,7 @@ Cause diagnose_errors(const LoadResult& load) {
                                 ? *load.system.find(load.lock.group)
                                 : slowest_hop(load, failing_users(load));
   const bool queues = has_long_queues(load, hop);
-  const std::string timeout = queues ? "" : describe_short_timeout(load);
+  const std::string timeout = queues || has_conflicts ? "" : describe_short_timeout(load);
   const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
   Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
               .suspects = all_groups(load.system)};
@@ -339,6 +355,8 @@ Cause diagnose_errors(const LoadResult& load) {
                     : "requests pile up, although no node is saturated.";
   if (const std::string hot_row = describe_hot_row(load, hop); !hot_row.empty()) {
     sentence += hot_row;
+  } else if (has_conflicts) {
+    sentence += describe_conflicts(load);
   } else if (hop.name == load.contended_store) {
     sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
                 ". Look for a key that they all change.";
@@ -347,7 +365,7 @@ Cause diagnose_errors(const LoadResult& load) {
                 (hop.contract.offer.is_lock() ? describe_wait(load, hop, hop) : "");
   } else if (const Busiest& full = queues ? load.busiest : load.busiest_in_outage;
              queues || (timeout.empty() && full.utilization >= kNearlyFull)) {
-    sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";
+    sentence += " At those times, " + full_resource(load, full, wording::group(full.group)) + ".";
     cause.weakness.type = Type::bottleneck;
     cause.weakness.group = full.group;
   }
@@ -454,7 +472,7 @@ Cause diagnose_overload(const LoadResult& load) {
   if (busiest.utilization < kNearlyFull) return diagnose_errors(load);
   if (is_hot_spot(load))
     return {.weakness = {Type::hot_spot, busiest.group,
-                         at + full_resource(busiest, "one node of " + name) +
+                         at + full_resource(load, busiest, "one node of " + name) +
                              ", while the group is " + wording::percent(busiest.group_utilization) +
                              " busy." + describe_hot_key(load),
                          run}};
@@ -462,7 +480,7 @@ Cause diagnose_overload(const LoadResult& load) {
   const bool is_awaited = groups_that_users_wait_for(load.system).contains(busiest.group);
   Cause cause{
       .weakness = {Type::bottleneck, busiest.group,
-                   at + full_resource(busiest, name) +
+                   at + full_resource(load, busiest, name) +
                        (fails ? ", and " + load.failures.clause() : "") +
                        wording::because(fails && !is_awaited ? load.failures.requests.reason : ""),
                    run}};
@@ -518,6 +536,8 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
              lock != nullptr && slow && slow->share_of(requests::Cause::lock) > 0.5) {
     where = "The slowest requests wait for " + awaited(*lock) + ".";
     reason = describe_hot_lock(load, *lock);
+  } else if (hop.name == load.conflicts.store) {
+    reason = describe_conflicts(load);
   } else if (is_users(hop)) {
     where = "The slowest requests spend their time between the users and the servers.";
   } else if (const world::Group& users = slow_users(load);

@@ -24,9 +24,12 @@ struct LoadPoint {
   bool is_fragile = false;     // It has these figures until a burst brings it down for good.
   std::string busiest{};       // The group of the busiest node,
   double utilization = 0;      // and how busy that is, from 0 to 1.
-  // A lock or a pool that is fuller than that, by an estimate from its waits.
+  // A lock or a pool that is fuller than that, by an estimate from its waits. Or the link that fills it.
   std::string queue{};  // "lock at `locks`"
   double queue_utilization = 0;
+  // Or a store in which a larger share of the attempts than that are aborted by conflicts.
+  std::string conflicting{};
+  double abort_share = 0;
   std::string behind{};  // A subscriber or a relay whose backlog grows.
   Evidence run{};        // For the latencies,
   Evidence load_run{};   // and for the rest. They differ if rare requests had to be timed.
@@ -42,6 +45,7 @@ struct LoadTest {
   double knee = 0;                 // The highest rate that held.
   std::string saturates{};         // The group that does so first. Empty: none was found.
   std::string full_queue{};        // Or the lock or pool, as in LoadPoint.
+  std::string conflicting{};       // Or the store in which transactions conflict.
   std::string tenfold{};           // What gives way at ten times the load. Empty: not measured.
   Evidence tenfold_run{};
 };

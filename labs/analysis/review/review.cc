@@ -25,6 +25,9 @@ std::vector<LoadPoint> required_points(Examination& examination) {
 }
 
 std::string describe_first_to_give_way(const LoadTest& test) {
+  if (!test.conflicting.empty())
+    return " Above that, too many transactions conflict in " + wording::group(test.conflicting) +
+           ".";
   if (!test.full_queue.empty()) return " The " + test.full_queue + " gives way first.";
   return test.saturates.empty() ? "" : " " + wording::group(test.saturates) + " gives way first.";
 }
@@ -161,16 +164,18 @@ class Reviewer {
 
   // Where a soak is slower than the shorter run, the table must agree with the verdict on latency.
   void show_quoted_figures() {
-    std::vector<LoadPoint> quoted{examination_.settled(examination_.usual()).point,
-                                  examination_.settled(examination_.peak()).point};
-    if (judgments_.contains(Topic::latency))
-      if (const auto& timed = judgments_[Topic::latency].timed) quoted.push_back(*timed);
-    for (LoadPoint& row : report_.load.curve)
-      for (LoadPoint point : quoted)
-        if (row.holds && point.holds && std::abs(point.rate / row.rate - 1) < 1e-6) {
-          point.rate = row.rate;  // Without rounding errors.
-          row = point;
-        }
+    const std::optional<LoadPoint> timed =
+        judgments_.contains(Topic::latency) ? judgments_[Topic::latency].timed : std::nullopt;
+    for (LoadPoint& row : report_.load.curve) {
+      const double rate = row.rate;  // Without rounding errors.
+      const bool is_usual = &row == &report_.load.curve.front();
+      row = examination_.settled(is_usual ? examination_.usual() : examination_.peak()).point;
+      row.rate = rate;
+      if (!timed || !row.holds || !timed->holds || std::abs(timed->rate / rate - 1) > 1e-6)
+        continue;
+      std::tie(row.median_ms, row.tail_ms, row.is_rough, row.tail_error, row.run) = std::tie(
+          timed->median_ms, timed->tail_ms, timed->is_rough, timed->tail_error, timed->run);
+    }
   }
 
   // If only a long run fails, the short runs of a curve would all seem to hold. Returns whether one has.

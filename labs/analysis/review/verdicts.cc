@@ -58,13 +58,13 @@ Judgment judge_load(Examination& examination) {
   for (const Soak& soak : examination.soaks())
     if (!soak.load.point.holds)
       return missed_for({diagnose_overload(soak.load)}, "fails in a long run", 1);
-  return {.verdict = verdict_of(
-              Status::met, "holds " + wording::rate(point.rate),
-              "Holds " + wording::rate(point.rate) + ", with " + wording::group(point.busiest) +
-                  " " + wording::percent(point.utilization) + " busy." +
-                  (load.pool.held_share > 0.1 ? " " + load.pool.clause() + "." : "") +
-                  premises_of_load(examination),
-              point.load_run)};
+  return {.verdict =
+              verdict_of(Status::met, "holds " + wording::rate(point.rate),
+                         "Holds " + wording::rate(point.rate) + ", with " +
+                             wording::fullest_of(examination.settled(load).point) + "." +
+                             (load.pool.held_share > 0.1 ? " " + load.pool.clause() + "." : "") +
+                             premises_of_load(examination),
+                         point.load_run)};
 }
 
 Cause diagnose_calm_errors(const LoadResult& calm) {

@@ -4,6 +4,10 @@
 
 #include "mechanisms/core/time.h"
 
+namespace review {
+struct LoadPoint;
+}
+
 namespace review::wording {
 
 std::string group(const std::string& name);      // `payment`
@@ -14,5 +18,8 @@ std::string percent(double share);               // 38 %, 0.25 %
 std::string nines(double share);                 // 99.952 %
 std::string dollars(double amount);              // $4,900
 std::string because(const std::string& reason);  // The end of a sentence: `: REASON.` or `.`
+
+// What is fullest there: "`api` 40 % busy", "the lock at `locks` about 75 % in use".
+std::string fullest_of(const LoadPoint& point);
 
 }  // namespace review::wording

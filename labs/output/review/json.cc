@@ -46,6 +46,8 @@ class JsonEncoder {
             {"utilization", p.utilization},
             {"queue", p.queue},
             {"queue_utilization", p.queue_utilization},
+            {"conflicting", p.conflicting},
+            {"abort_share", p.abort_share},
             {"run", encode(p.run)},
             {"load_run", encode(p.load_run)}};
   }

@@ -142,7 +142,9 @@ Table load_table(const Reviewed& reviewed) {
               {"load", "served", "median", tail_name(reviewed.design.requirements), "busiest", ""}};
   for (const review::LoadPoint& point : reviewed.report.load.curve) {
     const std::string busiest =
-        point.queue.empty()
+        !point.conflicting.empty() ? "conflicts in `" + point.conflicting + "` abort " +
+                                         strings::format_percent(point.abort_share, 0)
+        : point.queue.empty()
             ? "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0)
             : point.queue + ", about " + strings::format_percent(point.queue_utilization, 0) +
                   " in use";

@@ -9,9 +9,10 @@ using core::BetterDirection;
 inline constexpr core::Metric kCommits{"database_commits_total", Kind::counter, "transactions",
                                        "Transactions that were committed.",
                                        BetterDirection::higher};
-inline constexpr core::Metric kAborts{"database_aborts_total", Kind::counter, "transactions",
-                                      "Aborted attempts. Most are retried.",
-                                      BetterDirection::lower};
+inline constexpr core::Metric kAborts =
+    core::with_meaning(core::Metric::Meaning::aborted,
+                       {"database_aborts_total", Kind::counter, "transactions",
+                        "Aborted attempts. Most are retried.", BetterDirection::lower});
 inline constexpr core::Metric kDeadlocks{"database_deadlocks_total", Kind::counter, "",
                                          "Cycles of transactions waiting for each other.",
                                          BetterDirection::lower};

@@ -125,9 +125,10 @@ using core::BetterDirection;
 inline constexpr core::Metric kCommits{"spanner_commits_total", Kind::counter, "transactions",
                                        "Transactions that were committed.",
                                        BetterDirection::higher};
-inline constexpr core::Metric kAborts{"spanner_aborts_total", Kind::counter, "transactions",
-                                      "Aborted attempts. Most are retried.",
-                                      BetterDirection::lower};
+inline constexpr core::Metric kAborts =
+    core::with_meaning(core::Metric::Meaning::aborted,
+                       {"spanner_aborts_total", Kind::counter, "transactions",
+                        "Aborted attempts. Most are retried.", BetterDirection::lower});
 inline constexpr core::Metric kCommitWait{
     "spanner_commit_wait_ms", Kind::timing, "ms",
     "How long a commit waited until its timestamp was certainly past.", BetterDirection::lower};

@@ -35,6 +35,10 @@ bool counts_unpublished(const core::Metric& metric) {
   return metric.meaning == core::Metric::Meaning::unpublished;
 }
 
+bool counts_aborts(const core::Metric& metric) {
+  return metric.meaning == core::Metric::Meaning::aborted;
+}
+
 bool times_lock_waits(const core::Metric& metric) {
   return metric.meaning == core::Metric::Meaning::lock_wait;
 }
@@ -69,6 +73,7 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
       jobs_(system, counts_jobs),
       unpublished_(system, counts_unpublished, /*resolution=*/std::chrono::milliseconds(20)),
       lock_waits_(system, times_lock_waits, /*resolution=*/std::chrono::milliseconds(100)),
+      aborts_(system, counts_aborts, /*resolution=*/std::chrono::milliseconds(20)),
       reports_(is_report),
       early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
@@ -100,6 +105,7 @@ Experiment::Experiment(const Experiment& other)
       jobs_(other.jobs_),
       unpublished_(other.unpublished_),
       lock_waits_(other.lock_waits_),
+      aborts_(other.aborts_),
       disks_(other.disks_),
       reports_(other.reports_),
       early_calls_(other.early_calls_),
@@ -112,7 +118,7 @@ void Experiment::add_own_listeners() {
   world_.add_listener(&account_);
   world_.add_listener(&detections_);
   world_.add_listener(&disks_);
-  for (MetricEvents* events : {&jobs_, &unpublished_, &lock_waits_})
+  for (MetricEvents* events : {&jobs_, &unpublished_, &lock_waits_, &aborts_})
     if (events->has_metrics()) world_.add_listener(events);
   if (system().judge) world_.add_listener(&reports_);
   if (!has_users_) world_.add_listener(&early_calls_);

@@ -63,6 +63,15 @@ std::string describe_hot_row(const LoadResult& load, const world::Group& store,
          " of them. Spread that over several keys.";
 }
 
+std::string describe_conflicts(const LoadResult& load) {
+  if (load.conflicts.share < kMaxFailedShare) return "";
+  const auto& [key, share] = load.hottest_key;
+  return " " + load.conflicts.sentence() +
+         (share < 0.05 ? ""
+                       : " " + wording::percent(share) + " of the requests are for the key " +
+                             wording::group(key) + ".");
+}
+
 std::string describe_hot_lock(const LoadResult& load, const world::Group& locks) {
   const auto is_shared = [&](const DataUse& lock) {
     return lock.store->name == locks.name && !mentions(lock.key, "{key}");

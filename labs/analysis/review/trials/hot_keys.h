@@ -11,6 +11,8 @@ std::string describe_hot_row(const LoadResult& load, const world::Group& store,
                              double hottest_share = 0);
 
 // If one key explains at least half of what the busiest node has to do.
+// Empty if too few attempts are aborted to matter for a percentile.
+std::string describe_conflicts(const LoadResult& load);
 std::string describe_hot_key(const LoadResult& load);
 
 // What to do about the waits for a lock of that group.

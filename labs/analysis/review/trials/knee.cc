@@ -48,12 +48,13 @@ bool add_points(Runner& runner, const Design& design, std::vector<double> rates,
 }
 
 void name_what_gives_way(const LoadPoint& bad, LoadTest& test) {
+  test.conflicting = bad.conflicting;
   test.full_queue = bad.queue_utilization >= kGivesWay ? bad.queue : "";
   if (!bad.behind.empty() && bad.utilization < kSaturated) test.saturates = bad.behind;
   else test.saturates = bad.utilization >= kGivesWay ? bad.busiest : "";
 }
 
-void narrow_down(Runner& runner, const Design& design, LoadTest& test, int most_rounds) {
+void narrow_down(Runner& runner, const Design& design, LoadTest& test) {
   std::vector<LoadPoint>& curve = test.curve;
   for (int round = 0;; ++round) {
     const auto first_bad = std::ranges::find(curve, false, &LoadPoint::holds);
@@ -64,8 +65,7 @@ void narrow_down(Runner& runner, const Design& design, LoadTest& test, int most_
     if (bad != nullptr && !bad->is_fragile) name_what_gives_way(*bad, test);
     const bool is_broken =
         good == nullptr && test.saturates.empty() && test.full_queue.empty() && round > 1;
-    if (round == most_rounds || is_broken ||
-        !add_points(runner, design, next_rates(good, bad), 0.02, curve))
+    if (round == 7 || is_broken || !add_points(runner, design, next_rates(good, bad), 0.02, curve))
       return;
   }
 }
@@ -87,6 +87,30 @@ bool confirm(Runner& runner, const Design& design, LoadTest& test) {
   return knee->holds;
 }
 
+// For a system whose short runs hold at rates that its soaks do not.
+void bisect_with_soaks(Runner& runner, const Design& design, LoadTest& test) {
+  constexpr int kMostSoaks = 6;
+  std::vector<LoadPoint>& curve = test.curve;
+  double bad = std::ranges::find(curve, false, &LoadPoint::holds)->rate;
+  std::erase_if(curve, [&](const LoadPoint& point) {
+    return point.holds && point.rate != design.requirements.load &&
+           point.rate != design.requirements.peak;
+  });
+  test.knee = 0;
+  for (const LoadPoint& required : curve)
+    if (required.holds && required.rate < bad) test.knee = required.rate;
+  for (int soaks = 0; soaks < kMostSoaks && bad > 1.15 * test.knee; ++soaks) {
+    const double rate = round_rate((test.knee + bad) / 2);
+    if (rate <= test.knee || rate >= bad) break;
+    LoadPoint& point = curve.emplace_back(measure_curve(runner, design, {rate}).front());
+    if (point.holds) point = soak_briefly(runner, design, point);
+    (point.holds ? test.knee : bad) = rate;
+  }
+  std::ranges::stable_sort(curve, {}, &LoadPoint::rate);
+  if (const auto first = std::ranges::find(curve, false, &LoadPoint::holds); !first->is_fragile)
+    name_what_gives_way(*first, test);
+}
+
 }  // namespace
 
 Doubt gap_in_hidden_knee(Runner& runner, const Design& design, const LoadResult& load) {
@@ -106,11 +130,13 @@ Doubt gap_in_hidden_knee(Runner& runner, const Design& design, const LoadResult&
 }
 
 void find_knee(Runner& runner, const Design& design, LoadTest& test) {
-  constexpr int kRounds = 7, kMostSearches = 4;
-  narrow_down(runner, design, test, kRounds);
-  // If short runs keep misleading the search, it falls back on the lower points that it has.
-  for (int searches = 0; !confirm(runner, design, test); ++searches)
-    narrow_down(runner, design, test, searches < kMostSearches ? kRounds : 0);
+  constexpr int kMostSearches = 3;
+  bool is_confirmed = false;
+  for (int searches = 0; searches < kMostSearches && !is_confirmed; ++searches) {
+    narrow_down(runner, design, test);
+    is_confirmed = confirm(runner, design, test);
+  }
+  if (!is_confirmed) bisect_with_soaks(runner, design, test);
   if (test.knee > 0)
     add_points(runner, design, {0.2 * test.knee, 0.6 * test.knee, 0.85 * test.knee}, 0.12,
                test.curve);

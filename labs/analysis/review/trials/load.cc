@@ -4,7 +4,6 @@
 
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/runs/own_settings.h"
-#include "labs/analysis/review/trials/hot_keys.h"
 #include "labs/analysis/review/trials/jobs.h"
 #include "labs/analysis/review/trials/rare_requests.h"
 #include "labs/analysis/review/trials/request_mix.h"
@@ -51,15 +50,24 @@ bool has_had_answer(const Experiment& experiment, const outcome::Connection& cal
 }
 
 void name_fullest_queue(const LoadResult& load, LoadPoint& point) {
-  // The transactions that queue for a row fill any pool on their way, too.
-  for (const world::Group& store : load.system.groups)
-    if (!point.holds && std::max(point.utilization, load.lock.utilization) < kNearlyFull &&
-        holds_data(store) &&
-        (store.name == load.contended_store || !describe_hot_row(load, store).empty())) {
-      point.queue = "row lock in " + wording::group(store.name);
-      point.queue_utilization = 1;
-      return;
-    }
+  if (std::string link = narrow_link(load.system, load.outcome, load.busiest); !link.empty()) {
+    std::tie(point.queue, point.queue_utilization) = std::pair(link, point.utilization);
+    return;
+  }
+  // The transactions that contend for a row fill any pool on their way, too.
+  const double fullest = std::max(point.utilization, load.lock.utilization);
+  if (fullest < kNearlyFull &&
+      (load.conflicts.share > std::max({0.05, fullest, load.pool.utilization}) ||
+       (!point.holds && load.conflicts.share > kManyConflicts))) {
+    std::tie(point.conflicting, point.abort_share) =
+        std::tie(load.conflicts.store, load.conflicts.share);
+    return;
+  }
+  if (fullest < kNearlyFull && !load.contended_store.empty()) {
+    std::tie(point.queue, point.queue_utilization) =
+        std::pair("row lock in " + wording::group(load.contended_store), 1);
+    return;
+  }
   const double utilization = std::max(load.lock.utilization, load.pool.utilization);
   // A pool is also full if its callee is.
   const bool is_symptom = point.utilization >= kNearlyFull && utilization > load.lock.utilization &&
@@ -409,6 +417,7 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.disks = experiment.disk_shares();
   load.actions = experiment.action_counts().since(start.actions);
+  load.conflicts = worst_conflicts(experiment, load.outcome, load.actions);
   load.lags = check::longest_lags(experiment.account(), from, until);
   for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);
   load.point = {

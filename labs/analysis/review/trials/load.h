@@ -25,6 +25,7 @@ struct LoadResult {
   std::string over_limit{};
   std::string refusing_broker{};  // It makes a relay drop messages, which no user notices.
   std::string contended_store{};  // If the load does not hold.
+  Conflicts conflicts{};
   std::optional<Gauges::Gauge> rising{};
   check::Lags lags{};
   DiskShares disks{};               // At its end.

@@ -642,7 +642,43 @@ TEST(LoadTable, NamesTheRowThatTransactionsFightOver) {
                    api("on.buy = 'db.txn get sold add sold 1'") +
                        "{ name = 'db', kind = 'database', count = 1, machine.sync = '3ms' }",
                    {{"load", "300/s"}}));
-  EXPECT_EQ(report.load.curve.at(0).queue, "row lock in `db`") << summary_of(report);
+  EXPECT_EQ(report.load.curve.at(0).conflicting, "db") << summary_of(report);
+}
+
+TEST(LoadTable, TakesNoDeclinedTransactionForAConflict) {
+  const Report report =
+      quick_review(small_design("keys = { count = 10000, skew = 0 }",
+                                api("on.buy = 'db.txn get {key} require 1 add {key} -1'") +
+                                    "{ name = 'db', kind = 'database', count = 1 }",
+                                {}));
+  EXPECT_EQ(report.load.curve.at(0).conflicting, "") << summary_of(report);
+}
+
+TEST(LoadTable, NamesWhatTheVerdictOnTheLoadNames) {
+  EXPECT_TRUE(ends_as(Status::met, "with the lock at `locks` about",
+                      small_design("",
+                                   api("on.pay = 'locks.acquire all; wait 20ms'") +
+                                       "{ name = 'locks', kind = 'coordination', count = 3 }",
+                                   {{"load", "20/s"}})));
+}
+
+TEST(NamedCause, IsConflictsOnPopularKeysAndNotThePoolThatTheyFill) {
+  EXPECT_TRUE(
+      ends_as(Status::missed, "conflict in `db`, which aborts",
+              small_design("",
+                           service("api", "count = 1, settings.workers = 200, on.save = 'db.put'") +
+                               "{ name = 'db', kind = 'database', machine.sync = '40ms' }",
+                           {{"load", "900/s"}})));
+}
+
+TEST(NamedCause, IsANarrowLinkAndNotTheNodesAtItsEnds) {
+  const std::string groups =
+      "{ kind = 'users', to = ['api'], place = ['us-east-1'], settings.value_bytes = 100000 }, " +
+      service("api", "count = 1, place = ['us-east-1'], on.save = 'far.keep'") +
+      service("far", "count = 1, place = ['us-west-2'], on.keep = 'work 1ms'");
+  EXPECT_TRUE(ends_as(
+      Status::missed, "the link between `api` and `far` is saturated",
+      design_of("regions.bandwidth = '2500KiB'\ngroup = [" + groups + "]", {{"load", "35/s"}})));
 }
 
 // Four requests a second hold it for 20 ms each, and about 5 ms of round trips pass it on.
@@ -684,6 +720,16 @@ TEST(LoadTable, HasAKneeThatHoldsInALongRun) {
   plain.run_for(std::chrono::seconds(20));
   EXPECT_GT(knee, 500);
   EXPECT_TRUE(measure_window(plain, design, std::chrono::seconds(10)).point.holds) << knee;
+}
+
+// Short runs hold up to 57/s, but from about 35/s a burst brings it down for good.
+TEST(LoadTable, HasAKneeThatIsNearTheFirstRateThatFails) {
+  const LoadTest test = run_load_test(small_design(
+      "",
+      service("api", "count = 1, settings.workers = 200, on.view = 'db.get'") +
+          "{ name = 'db', kind = 'database', data = '800GB', machine.page_read = '10ms' }",
+      {{"load", "80/s"}}, {{"soak_events", "0.1"}}));
+  EXPECT_LE(std::ranges::find(test.curve, false, &LoadPoint::holds)->rate, 1.2 * test.knee);
 }
 
 TEST(LoadTable, TellsARateLimitFromAQueueThatGrows) {
