@@ -113,7 +113,7 @@ BlindSpot explain_omission(const AtomicSteps& steps, const AtomicStep& step) {
 BlindSpot explain_repetition(const AtomicStep& step, const KeyChange& change) {
   if (mark_of(step) != nullptr)
     return spot_at(step.use,
-                   "relies on a mark that may be deleted or empty when its request comes again",
+                   "relies on a mark that may be empty, or that another step may delete too early",
                    "Give the marks a value such as 1, and keep them.");
   if (std::ranges::any_of(step.changes, [](const KeyChange& own) {
         return mentions(own.key.pattern, kIdOfChange);

@@ -555,7 +555,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"idle-callers-learn-one-by-one", "survive", "until the autoscaler's cooldown has passed"},
     {"mark-is-an-empty-lookup", "", "counts twice if a message comes again"},
     {"mark-is-a-deleted-value", "", "changes `bonusa` without any check"},
-    {"mark-is-the-value-of-a-delete", "rules", "may be deleted or empty"},
+    {"mark-is-the-value-of-a-delete", "rules", "a mark that may be empty"},
     {"cells-share-a-log", "rules", "separately in each cell"},
     {"deal-meets-the-home-page", "", "and so does its node in `pages`"},
     {"deal-lands-abroad", "", "and so does its node in `pages`"},
