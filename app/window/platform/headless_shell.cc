@@ -34,9 +34,12 @@ void HeadlessShell::draw_until_stable(double seconds) {
 }
 
 void HeadlessShell::draw_until_idle() {
-  const auto patience = std::chrono::steady_clock::now() + std::chrono::minutes(2);
-  for (int still = 0; still < 6 && std::chrono::steady_clock::now() < patience; ++still) {
+  using Clock = std::chrono::steady_clock;
+  constexpr std::chrono::minutes kPatience{2};
+  Clock::time_point since = Clock::now();
+  for (int still = 0; still < 6 && Clock::now() - since < kPatience; ++still) {
     draw_until_stable();
+    if (shell_.is_reviewing()) since = Clock::now();
     if (!shell_.busy() && !shell_.is_reviewing()) continue;
     std::this_thread::sleep_for(std::chrono::milliseconds(shell_.busy() ? 2 : 20));
     still = 0;

@@ -21,7 +21,8 @@ class HeadlessShell {
   HeadlessUi& stage() { return stage_; }
   void frame(double seconds = 1.0 / 60);
   void draw_until_stable(double seconds = 1.0 / 60);  // See Stage.
-  // Runs frames until background loading has finished and been drawn; at most two minutes.
+  // Runs frames until background work has finished and been drawn. It waits for a review however
+  // long that takes, and at most two minutes for anything else, which may have no end.
   void draw_until_idle();
   const std::string& clipboard_text() const { return copied_; }
 
