@@ -8,7 +8,7 @@
 
 namespace {
 
-using program::has, program::How, program::Ran;
+using program::has, program::Ran;
 namespace fs = std::filesystem;
 
 // With nothing to build, the user should not have to wait.
@@ -16,12 +16,10 @@ TEST(RealScripts, TheSecondCallOfAppRunBuildsNothing) {
   std::error_code ignored;
   if (!fs::equivalent(faultline_path(), source_path("build/faultline"), ignored))
     GTEST_SKIP() << "this build is not the one that app/run makes";
-  How how;
-  how.time = std::chrono::minutes(5);
-  ASSERT_EQ(program::run({source_path("app/run"), "labs"}, how).code, 0);
+  ASSERT_EQ(program::run({source_path("app/run"), "labs"}).code, 0);
   const auto configured = fs::last_write_time(source_path("build/build.ninja"));
   const auto linked = fs::last_write_time(faultline_path());
-  const Ran ran = program::run({source_path("app/run"), "labs"}, how);
+  const Ran ran = program::run({source_path("app/run"), "labs"});
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(ran.err, "");
   EXPECT_TRUE(has(ran.out, "raft-elections"));

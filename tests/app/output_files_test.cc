@@ -84,7 +84,6 @@ class OutputFiles : public testing::Test {
 
   Ran run(const std::string& command) const {
     program::How how;
-    how.time = std::chrono::minutes(5);
     how.folder = folder_.path();
     return program::faultline(program::words_of(command), how);
   }

@@ -219,7 +219,9 @@ TEST(Run, KeepsTheRequestedSpeed) {
     EXPECT_EQ(faultline({"run", kElections, "--speed", "8"}).code, 0);
   }));
   // At normal speed, this run would be killed before its end.
-  EXPECT_TRUE(faultline({"run", kElections, "--for", "150s", "--speed", "500"}).in_time);
+  program::How how;
+  how.time = std::chrono::minutes(2);
+  EXPECT_TRUE(faultline({"run", kElections, "--for", "150s", "--speed", "500"}, how).in_time);
 }
 
 TEST(Run, CtrlCIsTheNormalEndOfARunWithAGateway) {

@@ -172,6 +172,7 @@ Ran run(const Words& words, const How& how) {
     return ran;
   }
   read_all(child, out.read, err.read, how, ran);
+  if (!ran.in_time) ran.err += "\nThe test killed this program, because its time was up.\n";
   int status = 0;
   need(::waitpid(child, &status, 0) == child, "waitpid");
   ran.code = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);

@@ -16,9 +16,8 @@ struct Ran {
 };
 
 struct How {
-  // It only ends a program that hangs. It is longer than the limit of a lab's step, so that a lab
-  // that fails can say why.
-  std::chrono::milliseconds time = std::chrono::minutes(2);
+  // It only ends a program that hangs. A review can take minutes on a slow and busy machine.
+  std::chrono::milliseconds time = std::chrono::minutes(10);
   std::string folder;  // Working directory; empty for the current one.
   // NAME=VALUE, besides PATH, HOME and TMPDIR. Never DISPLAY.
   std::vector<std::string> environment;

@@ -21,7 +21,6 @@ TEST_P(BenchmarkGroup, RunsToItsEnd) {
   const std::string trace = editing::trace_path(*std::begin(editing::kTraceNames));
   if (GetParam() == "editing" && !std::filesystem::exists(trace)) GTEST_SKIP() << "no " << trace;
   program::How how;
-  how.time = std::chrono::minutes(10);
   how.environment = {"FAULTLINE_BRIEF=1"};
   const program::Ran ran = program::run({build_path("tests/bench"), GetParam()}, how);
   EXPECT_EQ(ran.code, 0) << ran.out << ran.err;

@@ -29,8 +29,7 @@ TEST(Tutorial, ItsExcerptsAreInTheFilesOfANewFamily) {
 // One test for all commands, so that the family is built once.
 TEST(Tutorial, ItsFamilyBuildsAndPassesItsLabItsTestsAndTheFuzzer) {
   const ReaderShell shell;
-  program::How how = shell.how();
-  how.time = std::chrono::minutes(3);
+  const program::How how = shell.how();
   std::string output;
   for (const CodeBlock& block : read_document(kTutorial).blocks) {
     if (block.info != "sh" && block.info != "sh compiler") continue;

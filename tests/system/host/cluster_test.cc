@@ -20,8 +20,6 @@ const Words kSearch{"fuzz", "raft", "--seeds", "1..8"};
 
 class OtherMachines : public testing::Test {
  protected:
-  OtherMachines() { how.time = std::chrono::seconds(150); }
-
   // In a folder of that name, so that the paths that it prints are the same.
   Ran run(Words command, const std::string& where) {
     if (command == kSweep) command.insert(command.end(), {"--record", "sweep"});
