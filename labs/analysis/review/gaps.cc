@@ -235,13 +235,11 @@ std::string gap_under_load(Examination& examination, Topic topic) {
   if (const auto spot = read_beyond_history(design.system))
     return "But " + spot->clause + ". " + spot->advice;
   if (std::string gap = gap_in_sessions(design, load.outcome); !gap.empty()) return gap;
-  if (std::string gap = gap_in_moving_keys(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_reach(load); !gap.empty()) return gap;
   if (std::string gap = gap_in_growth(design, examination.usual()); !gap.empty()) return gap;
   if (topic == Topic::load) return gap_in_periodic_failures(examination.usual());
   if (topic == Topic::latency) {
     std::string gap = gap_in_writes(design, load);
-    if (gap.empty()) gap = gap_in_moving_shards(load);
     if (gap.empty()) gap = gap_in_expiry(design, examination.usual());
     return gap.empty() ? gap_in_stampedes(load.slow_expiry ? load : examination.usual()) : gap;
   }

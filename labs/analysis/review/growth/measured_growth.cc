@@ -3,6 +3,7 @@
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/trials/wear.h"
+#include "labs/analysis/review/variants/moving_shards.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 

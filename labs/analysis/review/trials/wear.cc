@@ -88,27 +88,6 @@ bool adds_up_in_week(const std::vector<double>& figures, core::Duration window) 
          rise_in_week(figures, window) > figures.front() / 2;
 }
 
-// The setting of that store, or of its driver, that limits the size of a shard. Empty if there is no limit.
-std::string size_that_splits(const world::System& system, const world::Group& store) {
-  for (const world::Group& group : system.groups)
-    if (const std::string_view size = group.kind->descriptor.data.split_size;
-        (&group == &store || std::ranges::count(group.to, store.name) > 0) &&
-        number_of(group, size) > 0)
-      return group.name + "." + std::string(size);
-  return "";
-}
-
-// Of a store in several regions, one where no node has answered a request. Empty if there is none.
-std::string idle_region(const LoadResult& load, const world::Group& store) {
-  const core::Locations locations = locate_nodes(load.system);
-  std::map<core::Region, std::uint64_t> answers;
-  for (const core::NodeId node : nodes_of(load.system, store.name))
-    answers[locations.of(node).region] += load.outcome.nodes.at(node - 1).answered;
-  for (const auto& [region, count] : answers)
-    if (count == 0 && answers.size() > 1) return std::string(core::title_of(region));
-  return "";
-}
-
 }  // namespace
 
 double cost_of_new_data(const world::System& system) {
@@ -170,47 +149,6 @@ std::string gap_in_table_scans(const Design& design, const ActionCounts& actions
              ", which gains about " + strings::format_integer(std::llround(rows), "row") +
              " in a week. Give it an index.";
   }
-  return "";
-}
-
-std::string gap_in_splits(const world::System& system) {
-  const DataUses uses = trace_data(system);
-  for (const DataUse& use : uses) {
-    const auto is_other_key = [&](const DataUse& other) {
-      return other.request == use.request && other.step == use.step && other.key != use.key;
-    };
-    if (!use.is_in_transaction() || use.store == nullptr ||
-        std::ranges::none_of(uses, is_other_key))
-      continue;
-    if (const std::string size = size_that_splits(system, *use.store); !size.empty())
-      return "But " + describe_action(use.step, use.action) +
-             " fails once a split parts its keys. Set " + wording::group(size) +
-             " to 0, or use a store whose transactions span shards.";
-  }
-  return "";
-}
-
-std::string gap_in_moving_shards(const LoadResult& load) {
-  for (const DataUse& write : trace_data(load.system)) {
-    if (!write.writes() || write.is_volatile() || !write.has_new_keys()) continue;
-    const std::string size = size_that_splits(load.system, *write.store);
-    if (const std::string region = idle_region(load, *write.store);
-        !size.empty() && !region.empty())
-      return "But " + wording::group(write.store->name) +
-             " splits its shards as it grows, and one may then move to " + region +
-             ", where no request went in these runs. Begin with more shards, or set " +
-             wording::group(size) + " to 0.";
-  }
-  return "";
-}
-
-std::string gap_in_moving_keys(const LoadResult& load) {
-  for (const DataUse& use : trace_data(load.system))
-    if (use.store != nullptr && use.store->contract.offer.has_routing_table &&
-        (mentions(use.key, "{second}") || mentions(use.key, "{tick}")))
-      if (const std::string region = idle_region(load, *use.store); !region.empty())
-        return "But the later keys of " + describe_action(use.step, use.action) + " may lie in " +
-               region + ", where no request went in these runs. Keep that store in one region.";
   return "";
 }
 

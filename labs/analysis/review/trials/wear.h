@@ -49,11 +49,5 @@ std::string gap_in_table_scans(const Design& design, const ActionCounts& actions
 // them. Empty unless that is long enough to matter, and comes later than a run of that length but within a week.
 std::string gap_in_saved_up_writes(const Design& design, const ActionCounts& actions,
                                    core::Duration length);
-// In a store with a routing table, a transaction works only as long as its keys share a shard.
-std::string gap_in_splits(const world::System& system);
-// Empty unless a growing store has a region that serves nothing until a split gives it a shard.
-std::string gap_in_moving_shards(const LoadResult& load);
-// Keys that are made of the time come to other shards, too.
-std::string gap_in_moving_keys(const LoadResult& load);
 
 }  // namespace review

@@ -11,6 +11,7 @@
 #include "labs/analysis/review/variants/branches.h"
 #include "labs/analysis/review/variants/failing_checks.h"
 #include "labs/analysis/review/variants/moving_keys.h"
+#include "labs/analysis/review/variants/moving_shards.h"
 #include "labs/analysis/review/variants/rare_routes.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
@@ -514,6 +515,7 @@ std::vector<WorstCase> worst_cases_of(Runner& runner, const Design& design,
   cases.append_range(with_failing_checks(design));
   cases.append_range(with_rare_routes(design, usual));
   cases.append_range(with_pinned_keys(runner, design));
+  cases.append_range(with_moved_shards(design, usual));
   add_other_mix(design, cases);
   return cases;
 }

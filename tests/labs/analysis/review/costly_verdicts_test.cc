@@ -563,6 +563,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"job-takes-both-workers", "", "a node of `idx` that `cron` holds"},
     {"export-holds-a-lock-for-many-items", "", "up to 6.0 s for a lock that `api` holds"},
     {"maintenance-flag-stays-up", "", "leaves `closed` behind"},
+    {"moved-shard-times-out", "", "may then move to Ireland"},
+    {"first-writes-split-a-shard", "", "may then move to Ireland"},
+    {"moved-shard-costs-traffic", "", "may then move to Ireland"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
