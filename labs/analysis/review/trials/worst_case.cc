@@ -66,6 +66,19 @@ bool has_drifting_counter(const Design& design, const ActionCounts& measured) {
   });
 }
 
+// A time or a count that was stored or passed on rises without end, like the clock itself.
+bool compares_rising_value(const Design& design, const handlers::Action& action) {
+  using enum handlers::Placeholder;
+  const bool compares_number =
+      action.compares_result() ||
+      ((tests(action, result) || tests(action, value)) &&
+       (action.when + action.unless).find_first_of("0123456789") != std::string::npos);
+  return compares_number && std::ranges::any_of(trace_data(design.system), [](const DataUse& use) {
+           return mentions(use.value, "{second}") || mentions(use.value, "{tick}") ||
+                  (use.writes() && mentions(use.value, kNewNumber));
+         });
+}
+
 // Such as a thumbnail that the first view renders. That is never more frequent than in a new system.
 bool runs_once_per_key(const DataUses& uses, const ActionId& where,
                        const handlers::Action& action) {
@@ -119,6 +132,7 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
       continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
                       !tests(action, id) && !awaits_count(design, where, action) &&
+                      !compares_rising_value(design, action) &&
                       !(action.compares_result() && has_drifting_counter(design, measured));
     // A value may be a result that was passed on.
     if (is_settled && (action.compares_result() || tests(action, result) || tests(action, value))) {
@@ -440,6 +454,7 @@ Branches fading_branches(const Design& design, const ActionCounts& measured) {
     const bool has_unseen_exception = frequency == 1 && (tests(action, key) || tests(action, user));
     if (action.is_work() || !(can_change || has_unseen_exception) || frequency == 0) continue;
     if (frequency == 1 || awaits_count(design, where, action) ||
+        compares_rising_value(design, action) ||
         (action.up_to && has_drifting_counter(design, measured)))
       fading.emplace(where, action);
   }

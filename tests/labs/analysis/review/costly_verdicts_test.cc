@@ -566,6 +566,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"moved-shard-times-out", "", "may then move to Ireland"},
     {"first-writes-split-a-shard", "", "may then move to Ireland"},
     {"moved-shard-costs-traffic", "", "may then move to Ireland"},
+    {"stored-time-passes-a-threshold", "", "If that always runs"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
