@@ -79,16 +79,33 @@ std::optional<BlindSpot> ambiguous_key(const DataUses& uses) {
   return std::nullopt;
 }
 
+// A setting of the connection to its store. Empty if that store cannot salt keys.
+std::string salting(const DataUse& use, const std::string& name) {
+  if (use.store == nullptr || !use.store->contract.offer.has_routing_table) return "";
+  const Hop& hop = use.path.back();
+  return setting_of(*hop.caller, world::connection_prefix(hop.callee->name) + "salt." + name);
+}
+
 // A salted key is stored under other keys, which only a connection with the same settings finds.
 bool salt_differently(const DataUse& one, const DataUse& other) {
-  const auto salting = [](const Hop& hop, const std::string& name) {
-    return setting_of(*hop.caller, world::connection_prefix(hop.callee->name) + "salt." + name);
-  };
   const auto differs = [&](const std::string& name) {
-    return salting(one.path.back(), name) != salting(other.path.back(), name);
+    return salting(one, name) != salting(other, name);
   };
-  return one.store != nullptr && one.store->contract.offer.has_routing_table &&
-         (differs("keys") || differs("salts") || differs("combine"));
+  return differs("keys") || differs("salts") || differs("combine");
+}
+
+// Its parts are merged by their writers' clocks, and no history has them. Most operations on it are refused.
+std::optional<BlindSpot> salted_key(const DataUses& uses) {
+  for (const DataUse& write : uses)
+    for (const std::string keys = salting(write, "keys");
+         const std::string_view each : strings::split(keys, ','))
+      if (const std::string key(each);
+          write.writes() && !key.empty() && can_be_same_key(key, write.key))
+        return spot_at(write,
+                       "may change the salted key " + wording::group(key) +
+                           ", where a late write can undo a newer one and an update is refused",
+                       "Take that key out of `salt.keys`.");
+  return std::nullopt;
 }
 
 // Two steps may name one key and mean two, or the other way around. A search seldom has that key or that moment.
@@ -135,6 +152,7 @@ std::optional<BlindSpot> unusual_key(const world::System& system,
   const DataUses uses = trace_data(system);
   if (const auto spot = ambiguous_key(uses)) return spot;
   if (const auto spot = mistaken_key(uses)) return spot;
+  if (const auto spot = salted_key(uses)) return spot;
   std::set<std::string> patterns;
   for (const DataUse& use : uses) patterns.insert(use.searches() ? use.key + "{item}" : use.key);
   for (const world::Rule& rule : rules)

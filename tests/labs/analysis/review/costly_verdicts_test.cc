@@ -567,6 +567,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"first-writes-split-a-shard", "", "may then move to Ireland"},
     {"moved-shard-costs-traffic", "", "may then move to Ireland"},
     {"stored-time-passes-a-threshold", "", "If that always runs"},
+    {"salted-key-goes-back", "", "the salted key `k40`"},
+    {"salted-counter-is-refused", "", "the salted key `paid:77`"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
