@@ -64,6 +64,35 @@ Doubt gap_in_slow_election(const Baseline& baseline, const Fault& fault, core::D
           experiment.evidence(fault.title + ", and the election is slow", began + 1500ms)};
 }
 
+// The range from which the nodes of that group draw the time until they stand for election. Empty if they draw none.
+core::Span election_timeouts(const world::Group& group) {
+  core::Span longest;
+  for (const core::SettingInfo& setting : group.kind->settings)
+    if (core::Span own; setting.type == core::SettingInfo::Type::span &&
+                        core::parse(setting_of(group, setting.name), own) &&
+                        own.high > longest.high)
+      longest = own;
+  return longest;
+}
+
+// Two candidates may draw nearly the same time and split the vote (Ongaro, Consensus, 2014, section 9.2). That is
+// too rare for the trials to meet, and too common to leave out.
+Doubt gap_in_split_vote(const Baseline& baseline, const Fault& fault, const Impact& impact) {
+  const world::System& system = baseline.warm->system();
+  const auto [shortest, longest] = election_timeouts(group_of(system, fault.victims[0]));
+  const bool has_failed = impact.outage() > 0s;
+  if (shortest == longest ||
+      (!has_failed && impact.outcome.all.percentile_ms(1).value_or(0) < core::to_ms(shortest) / 2))
+    return {};
+  const core::Duration outage = std::max(2 * longest - longest_deadline(system),
+                                         has_failed ? *impact.outage() + longest : 0s);
+  if (outage <= baseline.design.requirements.survival->within) return {};
+  return {"requests fail for up to " + wording::time(outage) +
+              " if the vote is split, since a second round takes up to " + wording::time(longest) +
+              ". Shorten the election timeout, or allow more time.",
+          impact.run};
+}
+
 // What is repaired just before that fault: a peer of its node, or another place that has leaders.
 std::optional<Fault> earlier_fault(const world::World& world, const Fault& fault) {
   if (fault.type == FaultType::zone_lost || fault.type == FaultType::region_lost)
@@ -177,6 +206,8 @@ void try_other_moments(const Baseline& baseline, const Fault& fault, Impact& imp
   }
   if (!worse && within == 0s) worse = errors_by_chance(baseline, fault);
   if (!worse && impact.bad_odds.empty()) impact.bad_odds = gap_in_earlier_repair(baseline, fault);
+  if (!worse && is_election && impact.bad_odds.empty())
+    impact.bad_odds = gap_in_split_vote(baseline, fault, impact);
   if (!worse) return;
   worse->lost_messages = impact.lost_messages;
   worse->detection = impact.detection;

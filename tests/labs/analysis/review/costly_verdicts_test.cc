@@ -569,6 +569,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"stored-time-passes-a-threshold", "", "If that always runs"},
     {"salted-key-goes-back", "", "the salted key `k40`"},
     {"salted-counter-is-refused", "", "the salted key `paid:77`"},
+    {"vote-is-split", "", "if the vote is split"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
