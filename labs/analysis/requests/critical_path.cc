@@ -101,8 +101,9 @@ class PathWalker {
   // The end of another call lets this one through, so the chain of causes leaves the request there.
   void add_pool_waits() {
     for (const Hop& hop : trace_.hops)
-      if (const auto wait = hop.outlasts_request ? pool_waits_.end()
-                                                 : pool_waits_.find(run_.at(hop.row).event.ref);
+      if (const auto wait = hop.outlasts_request || hop.is_side_branch
+                                ? pool_waits_.end()
+                                : pool_waits_.find(run_.at(hop.row).event.ref);
           wait != pool_waits_.end())
         add(wait->second);
   }
@@ -146,6 +147,10 @@ class PathWalker {
     const auto set = rung_.find(step.id);
     if (set == rung_.end()) return std::nullopt;
     const auto& [arm, due] = set->second;
+    for (Hop& hop : trace_.hops)
+      if (hop.from == step.node && hop.end == Hop::HopOutcome::answered && hop.message.empty() &&
+          hop.asked >= arm.at && hop.ended < due)
+        hop.is_side_branch = true;
     if (arm.value > 0) {
       add({due - length_of(arm), due, step.node, Cause::cpu});
       add({arm.at, due - length_of(arm), step.node, Cause::cpu, true});
@@ -191,7 +196,32 @@ class PathWalker {
   std::map<record::NameId, const core::Metric*> metrics_;
 };
 
+// A node that needs only a quorum replies without the rest.
+bool is_awaited(const Trace& trace, const Hop& hop) {
+  if (hop.parent != timeline::kNone) return hop.ended <= trace.hops[hop.parent].replied;
+  return hop.reply != timeline::kNone || trace.request.outcome != core::Outcome::ok;
+}
+
+// The attempts of a hedged call share its time, so neither hides the other.
+bool hides(const Trace& trace, const Hop& slow, const Hop& hop) {
+  if (slow.parent != hop.parent || slow.from != hop.from || !slow.message.empty() ||
+      slow.outlasts_request != hop.outlasts_request || slow.asked > hop.asked ||
+      slow.ended <= hop.asked || !is_awaited(trace, slow) || hop.beside != timeline::kNone)
+    return false;
+  return slow.ended > hop.ended || !is_awaited(trace, hop);
+}
+
 }  // namespace
+
+void mark_side_branches(Trace& trace) {
+  for (Hop& hop : trace.hops) {
+    if (hop.is_delivery) continue;  // Its time is divided by itself.
+    const auto hides_it = [&](const Hop& other) { return hides(trace, other, hop); };
+    if ((hop.parent != timeline::kNone && trace.hops[hop.parent].is_side_branch) ||
+        (hop.message.empty() && std::ranges::any_of(trace.hops, hides_it)))
+      hop.is_side_branch = true;
+  }
+}
 
 void find_stalls(const timeline::Timeline& line, Trace& trace) { PathWalker(line, trace).find(); }
 

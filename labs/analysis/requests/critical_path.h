@@ -8,7 +8,11 @@
 
 namespace requests {
 
-// Sets the trace's `stalls`.
+// Of the calls that a node makes at once, only the slowest that it waits for is on the path. This marks the others,
+// and all that follows from a side branch.
+void mark_side_branches(Trace& trace);
+
+// Sets the trace's `stalls`, and marks the calls that have run beside a longer step of their caller.
 void find_stalls(const timeline::Timeline& line, Trace& trace);
 
 }  // namespace requests

@@ -48,11 +48,11 @@ bool RequestIndex::scan_more_rows(const record::Recording& run, std::size_t rows
 namespace {
 
 // At any time, the request is at its deepest point: a node that has been called and has not replied
-// yet.
+// yet. Side branches take none of its time.
 const Hop* active_hop_at(const Trace& trace, core::Time at) {
   const Hop* found = nullptr;
   for (const Hop& hop : trace.hops) {
-    if (!hop.message.empty() && hop.depth > 0) continue;
+    if (hop.is_side_branch || (!hop.message.empty() && hop.depth > 0)) continue;
     if (hop.arrived <= at && at < std::min(hop.replied, hop.ended) &&
         (found == nullptr || hop.depth >= found->depth))
       found = &hop;
@@ -86,7 +86,7 @@ Activity activity_at(const Trace& trace, const Hop* there, core::Time at) {
   const core::NodeId node = there == nullptr ? trace.client : there->to;
   bool is_under_way = there == nullptr;
   for (const Hop& hop : trace.hops) {
-    if (at < hop.asked - hop.held || at >= hop.ended) continue;
+    if (hop.is_side_branch || at < hop.asked - hop.held || at >= hop.ended) continue;
     const bool own_call = hop.from == node && hop.message.empty();
     if (at < hop.asked && own_call)
       return {.cause = Cause::callee, .words = "backing off", .node = hop.to, .names_node = false};
@@ -209,6 +209,7 @@ void link_to_parent(const std::vector<Hop>& hops, Hop& hop) {
 
 // Sets the shares, the divisions and the sentence.
 void compute_time_breakdown(Trace& trace, const core::NodeNames& names) {
+  mark_side_branches(trace);
   const Breakdown own = break_down(trace, trace.request.at, trace.request.at + trace.request.took);
   trace.shares = sort_by_duration(own.places);
   trace.activities = own.activities;

@@ -78,6 +78,8 @@ struct Hop {
   std::uint64_t call = 0;
   bool is_delivery = false;       // From a topic to the service that subscribes to it.
   bool outlasts_request = false;  // It publishes a message, or follows from one.
+  // It runs beside something that takes longer, so the request would be no quicker without it.
+  bool is_side_branch = false;
   // A call's endpoint or operation, or else its message type; and its key, if it names one.
   std::string name{}, key{};
 };

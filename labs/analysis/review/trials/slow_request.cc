@@ -131,7 +131,9 @@ void add_slowest_connection(const std::vector<requests::Trace>& traces,
   core::Duration longest{};
   for (const requests::Trace& trace : traces)
     for (const requests::Hop& hop : trace.hops) {
-      if (hop.arrived == requests::kNever || !(hop.message.empty() || hop.awaited)) continue;
+      if (hop.arrived == requests::kNever || hop.is_side_branch ||
+          !(hop.message.empty() || hop.awaited))
+        continue;
       const record::NodeInfo &caller = nodes[hop.from - 1], &callee = nodes[hop.to - 1];
       const core::Duration sum = under_way[{caller.group, callee.group}] += hop.arrived - hop.asked;
       if (sum < longest) continue;

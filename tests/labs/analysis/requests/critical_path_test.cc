@@ -63,6 +63,35 @@ TEST_F(Divided, WorkIsOnTheCpuAndWaitingIsNot) {
   EXPECT_GT(share_of(requests::Cause::callee, service("wait 20ms")), 0.9);
 }
 
+TEST_F(Divided, OfParallelStepsOnlyTheSlowestCounts) {
+  const auto parallel = [](const std::string& steps) {
+    return users_of(
+        "{ name = 's', kind = 'service', settings.workers = 100, on.view = '" + steps +
+            "' }, "
+            "{ name = 'far', kind = 'service', settings.workers = 100, on.find = 'wait 100ms' }, "
+            "{ name = 'near', kind = 'service', on.find = 'work 60ms' }",
+        "rate = 10");
+  };
+  for (const std::string steps :
+       {"far.find & near.find", "near.find & far.find", "wait 100ms & near.find"}) {
+    EXPECT_GT(share_of(requests::Cause::callee, parallel(steps)), 0.9) << steps;
+    EXPECT_FALSE(sentence.contains("near")) << sentence;
+  }
+}
+
+TEST_F(Divided, AQueueIsSeenBesideAQuickerCall) {
+  EXPECT_GT(
+      share_of(
+          requests::Cause::queue,
+          users_of(
+              "{ name = 's', kind = 'service', settings.workers = 100, on.view = 'calc.sum & "
+              "far.find' }, "
+              "{ name = 'far', kind = 'service', settings.workers = 100, on.find = 'wait 100ms' }, "
+              "{ name = 'calc', kind = 'service', settings.workers = 1, on.sum = 'work 20ms' }",
+              "rate = 0, sessions = 10, think = '0s'")),
+      0.8);
+}
+
 // The timers of neighboring calls have keys that a double cannot tell apart.
 TEST_F(Divided, ATimeoutIsNoWaitForTheCpu) {
   EXPECT_LT(share_of(requests::Cause::cpu,
