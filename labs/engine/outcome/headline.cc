@@ -248,6 +248,15 @@ std::string subscription_sentence(const Subscription& subscription) {
   return "Many messages for " + subscriber + " fail and are retried.";
 }
 
+// If all messages waited in one line, all that came after the oldest would be waiting too.
+std::string backlog_sentence(const Outcome& outcome, const Subscription& behind) {
+  if (behind.processed == 0) return "None are processed.";
+  const double later = outcome.per_second(behind.published) * core::to_ms(behind.oldest_age) / 1000;
+  return static_cast<double>(behind.waiting) < later / 20
+             ? "Later ones pass them."
+             : "They arrive faster than they are processed.";
+}
+
 Story subscriptions_story(const Outcome& outcome) {
   const auto worst = std::ranges::max_element(
       outcome.subscriptions, {},
@@ -262,8 +271,7 @@ Story subscriptions_story(const Outcome& outcome) {
       story.cause = overload_clause(outcome, calls.callee) + ".";
   if (story.cause.empty() && worst->oldest_age >= kLongWait && !worst->always_fails() &&
       worst->processed < worst->published)
-    story.cause = worst->processed == 0 ? "None are processed."
-                                        : "They arrive faster than they are processed.";
+    story.cause = backlog_sentence(outcome, *worst);
   if (outcome.all.answered() > 0) story.spared = "Users' requests are unaffected.";
   return story;
 }

@@ -240,6 +240,22 @@ TEST(Headline, LeavesOutNoEndpointThatSuffers) {
             "unaffected.");
 }
 
+TEST(Headline, TellsAStuckMessageFromASlowSubscriber) {
+  const auto text_with = [](std::uint64_t waiting) {
+    const Outcome outcome{.until = core::kStart + std::chrono::seconds(1),
+                          .subscriptions = {{.broker = "events",
+                                             .topic = "paid",
+                                             .subscriber = "ledger",
+                                             .published = 100,
+                                             .processed = 99,
+                                             .waiting = waiting,
+                                             .oldest_age = std::chrono::seconds(10)}}};
+    return outcome.headline().value().text;
+  };
+  EXPECT_TRUE(text_with(1).ends_with("Later ones pass them.")) << text_with(1);
+  EXPECT_TRUE(text_with(1000).ends_with("faster than they are processed.")) << text_with(1000);
+}
+
 TEST(Headline, NamesTheUsersWhoSuffer) {
   const Requests all{.served = 100, .failed = 100};
   const Outcome stretch{.all = all,
