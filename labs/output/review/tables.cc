@@ -152,6 +152,8 @@ Table load_table(const Reviewed& reviewed) {
     std::string problem = is_unsettled ? point.unsettled() : "does not hold";
     if (point.is_fragile) problem = "a burst brings it down";
     const auto latency = [&](double ms) {
+      // What users get changes once the broker is full, which only some runs reach.
+      if (!point.behind.empty()) return figure("unsettled", point.run);
       // A run that fails ends early, before its timers and rare requests.
       std::string bound;
       if (std::isfinite(ms) && !point.holds && !point.is_fragile) bound = "at least ";
@@ -164,8 +166,8 @@ Table load_table(const Reviewed& reviewed) {
     if (point.holds && point.is_rough && std::isfinite(point.tail_ms) && point.tail_error > 0.15)
       tail.text = range_of_tail(point, reviewed.design);
     // The broker of a subscriber that falls behind may be full in the end, and then refuse messages.
-    const std::string served =
-        (point.behind.empty() ? "" : "at most ") + wording::rate(point.served);
+    const std::string served = (point.behind.empty() ? "" : "at most ") +
+                               wording::rate(point.behind.empty() ? point.served : point.rate);
     table.rows.push_back(
         {{wording::rate(point.rate)},
          figure(is_unsettled ? "not all" : served, point.load_run),

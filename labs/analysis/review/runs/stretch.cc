@@ -506,7 +506,9 @@ FullestPool fullest_pool(const world::System& system, const outcome::Outcome& ou
   }
   std::set<core::NodeId> callers;
   for (const outcome::Leg& leg : fullest.calls.legs) callers.insert(leg.caller);
-  if (fullest.held_share < 0.1 || callers.empty()) return fullest;
+  // A few that wait do no harm, but a few that are rejected do.
+  const bool rejects = 2 * fullest.calls.failed > fullest.calls.held_back;
+  if (fullest.held_share < (rejects ? kMaxFailedShare / 2 : 0.1) || callers.empty()) return fullest;
   const double in_flight = std::max(0.0, fullest.calls.waited_ms() - fullest.calls.held_ms) /
                            core::to_ms(outcome.until - outcome.from) /
                            static_cast<double>(callers.size());

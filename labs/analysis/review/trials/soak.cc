@@ -144,6 +144,12 @@ LoadResult keep_running(Experiment& experiment, const Design& design, core::Dura
     if (broken->outcome.from == start.at)
       broken->occasion =
           windows[0].occasion + ", in the first " + wording::time(window_length) + " of a long run";
+    // A bad stretch that has passed decides the verdict, but it is not what the system usually serves.
+    if (!windows.back().failures.are_too_many()) {
+      const LoadPoint whole = measure_since(experiment, design, start).point;
+      std::tie(broken->point.served, broken->point.median_ms) =
+          std::pair(whole.served, whole.median_ms);
+    }
     return *broken;
   }
   soak.further_dollars = price_of_growing_traffic(design.assumptions, windows);

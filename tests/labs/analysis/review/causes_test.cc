@@ -625,6 +625,18 @@ TEST(LoadTable, GivesTheUseOfABulkheadThatRejectsCalls) {
   EXPECT_NEAR(point.queue_utilization, point.served * 0.021 / 6, 0.05);
 }
 
+TEST(LoadTable, NamesABulkheadThatRejectsOnlyAFewCalls) {
+  const Report report = quick_review(
+      small_design("",
+                   service("api",
+                           "count = 1, on.view = 'index.find', settings.to.index = { use_bulkhead "
+                           "= true, bulkhead.calls = 2 }") +
+                       service("index", "on.find = 'wait 50ms', settings.workers = 100"),
+                   {{"load", "8/s"}}));
+  EXPECT_EQ(report.load.curve.at(0).queue, "pool for `index`");
+  EXPECT_NEAR(report.load.curve.at(0).queue_utilization, 8 * 0.05 / 2, 0.04);
+}
+
 TEST(LoadTable, NamesASaturatedStoreAndNotThePoolBeforeIt) {
   const Report report = quick_review(
       small_design("keys.count = 10000",
