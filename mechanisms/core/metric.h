@@ -25,7 +25,7 @@ struct Metric {
     shed_request,   // Each sample is one request for which the node had no room or no time.
     lost_writes,    // A counter of writes that were acknowledged, and are gone.
     lock_wait,      // In ms, of a wait that this step has ended.
-    aborted,        // A counter of the attempts of transactions that did not commit.
+    conflict,       // A counter of the attempts of transactions that were aborted for another.
     finished_job,   // A counter of the runs of a timer's handler that did all their steps.
     unpublished,    // A gauge of the messages that are committed, and have reached no broker yet.
     // These are sampled with Step::sample_connection(). Each sample of a counter is one call.

@@ -91,16 +91,11 @@ std::string describe_short_timeout(const LoadResult& load) {
          awaited(slowest_hop(load, users, /*counts_failures=*/false)) + advice;
 }
 
-std::string full_resource(const LoadResult& load, const Busiest& busiest,
-                          const std::string& where) {
-  if (const std::string link = narrow_link(load.system, load.outcome, busiest); !link.empty())
-    return "the " + link + " is saturated";
+std::string full_resource(const Busiest& busiest, const std::string& where) {
   if (busiest.resource == core::Resource::workers) return "all workers of " + where + " are busy";
   if (busiest.resource == core::Resource::inbox)
     return where + " handles as many messages at a time as its `concurrency` allows";
-  if (busiest.resource == core::Resource::network)
-    return "a link or the network card of " + where + " is saturated";
-  return "the " + core::text(busiest.resource) + " of " + where + " is saturated";
+  return outcome::name_resource(busiest.resource, busiest.link, where) + " is saturated";
 }
 
 // Why a callee can be slow although it is not busy: it is a lock, or it is in another region.
@@ -149,8 +144,10 @@ Cause with_held_workers(Cause cause, const LoadResult& load) {
                                             wording::percent(callee.utilization) + " busy."
                                       : ".") +
                              describe_wait(load, *load.system.find(load.busiest.group), *hop);
+  const bool contends = is_contended(load, *hop);
+  if (contends) cause.weakness.sentence += describe_contention(load, *hop);
   if (is_busy) cause.suspects.push_back(hop->name);
-  else cause.needs_workers = cause.has_enough_cores = !hop->contract.offer.is_lock();
+  else cause.needs_workers = cause.has_enough_cores = !hop->contract.offer.is_lock() && !contends;
   return cause;
 }
 
@@ -166,14 +163,12 @@ std::vector<std::string> other_saturated_groups(const LoadResult& load) {
 
 // For a request that has spent most of its time in the network.
 std::string describe_distance(const SlowRequests& slow, const LoadResult& load) {
-  if (const std::string link = narrow_link(load.system, load.outcome, load.busiest);
-      !link.empty() && load.busiest.utilization > 0.5)
-    return "The slowest requests wait for their bytes to pass the " + link + ", which is " +
-           wording::percent(load.busiest.utilization) + " busy.";
-  if (const std::string card = slow_network_card(load, {slow.caller.group, slow.callee.group});
-      !card.empty())
-    return "The slowest requests wait for their bytes to pass a link or the network card of " +
-           wording::group(card) + ".";
+  if (!load.busiest.link.empty() && load.busiest.utilization > 0.5)
+    return "The slowest requests wait for their bytes to pass the " + load.busiest.link +
+           ", which is " + wording::percent(load.busiest.utilization) + " busy.";
+  if (const std::string part = slow_card_or_link(load, {slow.caller.group, slow.callee.group});
+      !part.empty())
+    return "The slowest requests wait for their bytes to pass " + part + ".";
   const auto end = [&](const record::NodeInfo& node) {
     const std::string name = wording::group(node.group);
     if (slow.caller.location.region == slow.callee.location.region) return name;
@@ -187,12 +182,6 @@ std::string describe_distance(const SlowRequests& slow, const LoadResult& load) 
 // Requests spend most of their time in a queue, although the node has room on average.
 Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
   const std::string group = slow.slowest_group();
-  if (const std::string hot_row =
-          describe_hot_row(load, *load.system.find(group), load.hottest_key.share);
-      !hot_row.empty())
-    return {.weakness = {Type::hot_spot, group,
-                         "The slowest requests wait for each other. " + slow.breakdown() + hot_row,
-                         load.point.run}};
   if (is_near_its_queueing_limit(load, *load.system.find(group)))
     return {.weakness = {Type::errors, group,
                          "The slowest requests wait for the rate limit of " +
@@ -203,7 +192,7 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
     return {.weakness = {Type::bottleneck, group,
                          "The slowest requests queue for the disk of " + wording::group(group) +
                              ". " + slow.breakdown() +
-                             (load.conflicts.store == group ? describe_conflicts(load) : ""),
+                             describe_contention(load, *load.system.find(group)),
                          load.point.run}};
   return {
       .weakness = {Type::bottleneck, group,
@@ -216,20 +205,12 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
 
 Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) {
   const Busiest& busiest = load.busiest;
-  if (const std::string link = narrow_link(load.system, load.outcome, busiest); !link.empty())
-    return {.weakness = {Type::bottleneck, busiest.group,
-                         "The slowest requests queue for the " + link + ", which is " +
-                             wording::percent(busiest.utilization) + " busy." + breakdown,
-                         load.point.run},
-            .growth = busiest.utilization / 0.45};
-  const bool is_hot = is_hot_spot(load);
-  const std::string resource = busiest.resource == core::Resource::network
-                                   ? "a link or the network card"
-                                   : "the " + core::text(busiest.resource);
+  const bool is_hot = busiest.link.empty() && is_hot_spot(load);
+  const std::string owner = (is_hot ? "one node of " : "") + wording::group(busiest.group);
   const Cause cause{
       .weakness = {is_hot ? Type::hot_spot : Type::bottleneck, busiest.group,
-                   "The slowest requests queue for " + resource + " of " +
-                       (is_hot ? "one node of " : "") + wording::group(busiest.group) +
+                   "The slowest requests queue for " +
+                       outcome::name_resource(busiest.resource, busiest.link, owner) +
                        ", which is " + wording::percent(busiest.utilization) + " busy" +
                        (is_hot ? ", while the group is " +
                                      wording::percent(busiest.group_utilization) + " busy."
@@ -301,8 +282,7 @@ Cause diagnose_backlog(const LoadResult& load) {
       sentence += " Only some nodes of " + wording::group(group) +
                   " get messages, so more nodes alone will not help. Look for too few partitions, "
                   "or a hot key.";
-    else
-      sentence += " " + strings::capitalize(full_resource(load, full, wording::group(group))) + ".";
+    else sentence += " " + strings::capitalize(full_resource(full, wording::group(group))) + ".";
     if (full.resource == core::Resource::inbox && &hop != &subscriber)
       sentence += " Each waits for " + awaited(hop) + ".";
   } else if (behind.always_fails()) {
@@ -312,8 +292,9 @@ Cause diagnose_backlog(const LoadResult& load) {
   } else {
     sentence += " Its nodes have room, so look for a hot key or too few partitions.";
   }
+  if (is_contended(load, hop)) sentence += describe_contention(load, hop);
   if (const Busiest& other = load.busiest; other.utilization >= kSaturated && other.group != group)
-    sentence += " Also, " + full_resource(load, other, wording::group(other.group)) + ".";
+    sentence += " Also, " + full_resource(other, wording::group(other.group)) + ".";
   return {.weakness = {Type::backlog, group, sentence, load.point.load_run},
           .growth = std::clamp(published / std::max(processed, 1e-3) / 0.7, 1.3, 16.0)};
 }
@@ -326,15 +307,14 @@ bool is_held_back_by_pool(const LoadResult& load) {
     return false;
   const world::Group& callee = *load.system.find(calls.callee);
   return load.lock.utilization < kNearlyFull && !callee.contract.offer.is_lock() &&
-         load.contended_store != callee.name && describe_hot_row(load, callee).empty() &&
+         !is_contended(load, callee) &&
          &slowest_hop(load, callee, /*counts_failures=*/false) == &callee;
 }
 
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
-  const bool has_conflicts = !load.point.conflicting.empty();
-  if (is_held_back_by_pool(load) && !has_conflicts)
+  if (is_held_back_by_pool(load))
     return diagnose_full_pool(
         load.pool.calls.callee,
         load.occasion + ", " + load.pool.clause() +
@@ -344,8 +324,9 @@ Cause diagnose_errors(const LoadResult& load) {
                                 ? *load.system.find(load.lock.group)
                                 : slowest_hop(load, failing_users(load));
   const bool queues = has_long_queues(load, hop);
-  const std::string timeout = queues || has_conflicts ? "" : describe_short_timeout(load);
-  const bool is_explained = hop.contract.offer.is_lock() || !timeout.empty();
+  const bool contends = is_contended(load, hop);
+  const std::string timeout = queues || contends ? "" : describe_short_timeout(load);
+  const bool is_explained = hop.contract.offer.is_lock() || contends || !timeout.empty();
   Cause cause{.weakness = {Type::errors, "", load.occasion + ", ", load.point.load_run},
               .suspects = all_groups(load.system)};
   std::string& sentence = cause.weakness.sentence;
@@ -353,19 +334,14 @@ Cause diagnose_errors(const LoadResult& load) {
                           wording::because(is_explained ? "" : load.failures.requests.reason) +
                           timeout
                     : "requests pile up, although no node is saturated.";
-  if (const std::string hot_row = describe_hot_row(load, hop); !hot_row.empty()) {
-    sentence += hot_row;
-  } else if (has_conflicts) {
-    sentence += describe_conflicts(load);
-  } else if (hop.name == load.contended_store) {
-    sentence += " Transactions queue for a row lock in " + wording::group(hop.name) +
-                ". Look for a key that they all change.";
+  if (contends) {
+    sentence += describe_contention(load, hop);
   } else if (!fails || hop.contract.offer.is_lock()) {
     sentence += " They wait for " + awaited(hop) + "." +
                 (hop.contract.offer.is_lock() ? describe_wait(load, hop, hop) : "");
   } else if (const Busiest& full = queues ? load.busiest : load.busiest_in_outage;
              queues || (timeout.empty() && full.utilization >= kNearlyFull)) {
-    sentence += " At those times, " + full_resource(load, full, wording::group(full.group)) + ".";
+    sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";
     cause.weakness.type = Type::bottleneck;
     cause.weakness.group = full.group;
   }
@@ -472,7 +448,7 @@ Cause diagnose_overload(const LoadResult& load) {
   if (busiest.utilization < kNearlyFull) return diagnose_errors(load);
   if (is_hot_spot(load))
     return {.weakness = {Type::hot_spot, busiest.group,
-                         at + full_resource(load, busiest, "one node of " + name) +
+                         at + full_resource(busiest, "one node of " + name) +
                              ", while the group is " + wording::percent(busiest.group_utilization) +
                              " busy." + describe_hot_key(load),
                          run}};
@@ -480,7 +456,7 @@ Cause diagnose_overload(const LoadResult& load) {
   const bool is_awaited = groups_that_users_wait_for(load.system).contains(busiest.group);
   Cause cause{
       .weakness = {Type::bottleneck, busiest.group,
-                   at + full_resource(load, busiest, name) +
+                   at + full_resource(busiest, name) +
                        (fails ? ", and " + load.failures.clause() : "") +
                        wording::because(fails && !is_awaited ? load.failures.requests.reason : ""),
                    run}};
@@ -517,6 +493,12 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
       point.utilization > (spans_regions(load.system) ? kNearlyFull : kComfortable) &&
       (!slow || is_queue_decisive(*slow, load, design)))
     return diagnose_busy_group(load, example);
+  if (const world::Group* const store = slow ? load.system.find(slow->slowest_group()) : nullptr;
+      store != nullptr && slow->share_of(requests::Cause::lock) > 0.5)
+    if (const std::string rows = describe_contention(load, *store); !rows.empty())
+      return {.weakness = {Type::hot_spot, store->name,
+                           "The slowest requests wait for each other." + example + rows,
+                           point.run}};
   if (slow && slow->share_of(requests::Cause::queue) > 0.5 && !slow->slowest_group().empty())
     return diagnose_brief_queues(load, *slow);
   // The means of the connections say little about a rare request, so a trace comes first, and
@@ -536,8 +518,8 @@ Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& l
              lock != nullptr && slow && slow->share_of(requests::Cause::lock) > 0.5) {
     where = "The slowest requests wait for " + awaited(*lock) + ".";
     reason = describe_hot_lock(load, *lock);
-  } else if (hop.name == load.conflicts.store) {
-    reason = describe_conflicts(load);
+  } else if (const std::string rows = describe_contention(load, hop); !rows.empty()) {
+    reason = rows;
   } else if (is_users(hop)) {
     where = "The slowest requests spend their time between the users and the servers.";
   } else if (const world::Group& users = slow_users(load);

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "labs/analysis/review/evidence.h"
+#include "labs/engine/outcome/contention.h"
 #include "mechanisms/core/design/remedy.h"
 
 namespace review {
@@ -27,9 +28,8 @@ struct LoadPoint {
   // A lock or a pool that is fuller than that, by an estimate from its waits. Or the link that fills it.
   std::string queue{};  // "lock at `locks`"
   double queue_utilization = 0;
-  // Or a store in which a larger share of the attempts than that are aborted by conflicts.
-  std::string conflicting{};
-  double abort_share = 0;
+  // Or the rows of a store, if they hold up a larger share of its attempts than that.
+  std::optional<outcome::Contention> contention{};
   std::string behind{};  // A subscriber or a relay whose backlog grows.
   Evidence run{};        // For the latencies,
   Evidence load_run{};   // and for the rest. They differ if rare requests had to be timed.
@@ -45,8 +45,8 @@ struct LoadTest {
   double knee = 0;                 // The highest rate that held.
   std::string saturates{};         // The group that does so first. Empty: none was found.
   std::string full_queue{};        // Or the lock or pool, as in LoadPoint.
-  std::string conflicting{};       // Or the store in which transactions conflict.
-  std::string tenfold{};           // What gives way at ten times the load. Empty: not measured.
+  std::optional<outcome::Contention> contention{};  // Or the rows.
+  std::string tenfold{};  // What gives way at ten times the load. Empty: not measured.
   Evidence tenfold_run{};
 };
 

@@ -25,9 +25,7 @@ std::vector<LoadPoint> required_points(Examination& examination) {
 }
 
 std::string describe_first_to_give_way(const LoadTest& test) {
-  if (!test.conflicting.empty())
-    return " Above that, too many transactions conflict in " + wording::group(test.conflicting) +
-           ".";
+  if (test.contention) return " Above that, too many " + test.contention->clause() + ".";
   if (!test.full_queue.empty()) return " The " + test.full_queue + " gives way first.";
   return test.saturates.empty() ? "" : " " + wording::group(test.saturates) + " gives way first.";
 }

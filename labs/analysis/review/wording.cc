@@ -48,9 +48,7 @@ std::string because(const std::string& reason) {
 }
 
 std::string fullest_of(const LoadPoint& point) {
-  if (!point.conflicting.empty())
-    return percent(point.abort_share) + " of the attempts in " + group(point.conflicting) +
-           " aborted by conflicts";
+  if (point.contention) return point.contention->figure();
   if (!point.queue.empty())
     return "the " + point.queue + " about " + percent(point.queue_utilization) + " in use";
   return group(point.busiest) + " " + percent(point.utilization) + " busy";

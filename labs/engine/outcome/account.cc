@@ -6,6 +6,7 @@
 
 #include "labs/engine/catalog/kinds.h"
 #include "labs/engine/outcome/connection_totals.h"
+#include "labs/engine/outcome/contention_totals.h"
 #include "labs/engine/outcome/holdup.h"
 #include "labs/engine/outcome/node_usage.h"
 #include "labs/engine/outcome/request_query.h"
@@ -52,6 +53,7 @@ struct Account::Impl {
   void on_violation(core::BytesView body);
   void on_invocation(core::NodeId node, core::BytesView body);
   void on_metric(const record::Event& event, core::BytesView body);
+  double increase_of(const record::Event& counter);
   void on_tally(const record::Event& event, core::BytesView body);
   SubscriptionLog* find_subscription(const record::Event& event);
   void on_topic_fact(const record::Event& event, const core::TopicFact& fact);
@@ -71,6 +73,7 @@ struct Account::Impl {
   core::Time next_tick = core::kStart + kTick;
   std::vector<std::string> names;
   std::vector<const core::Metric*> metrics;  // By name. Null for those that tell it nothing.
+  std::optional<record::NameId> disk_name;   // As the resource of a `busy` event.
   std::vector<GivenCommand> commands;
   std::array<std::uint64_t, core::names(core::Outcome{}).size()> operations{};
 
@@ -78,10 +81,10 @@ struct Account::Impl {
   Totals totals;
   NodeUsage nodes;
   ConnectionTotals connections;
+  ContentionTotals contention;
   std::vector<Violation> violations;
   std::size_t lost_writes_column = totals.add_columns(1);
-  std::map<std::pair<core::NodeId, record::NameId>, double>
-      lost_writes;  // The last total of each counter.
+  std::map<std::pair<core::NodeId, record::NameId>, double> counters;  // The last total of each.
   std::map<core::NodeId, double> unpublished;
   // By broker, topic and subscriber.
   std::map<std::tuple<GroupId, record::NameId, GroupId>, SubscriptionLog> subscriptions;
@@ -120,13 +123,16 @@ void Account::Impl::on_node_event(const record::Event& event, core::BytesView bo
       return;
     case EventKind::metric:
       return on_metric(event, body);
+    case EventKind::busy:
+      if (event.type == disk_name) nodes.on_disk_wait(event.node, event.value, totals);
+      return;
     case EventKind::tally:
       return on_tally(event, body);
     case EventKind::crash:
       nodes.on_crash(event.node, now, totals);
       unpublished.erase(event.node);
-      lost_writes.erase(lost_writes.lower_bound({event.node, 0}),
-                        lost_writes.lower_bound({event.node + 1, 0}));
+      counters.erase(counters.lower_bound({event.node, 0}),
+                     counters.lower_bound({event.node + 1, 0}));
       connections.on_crash(event.node, now, totals);
       return requests.on_crash(now, event.node);
     case EventKind::invoke:
@@ -183,12 +189,15 @@ void Account::Impl::on_metric(const record::Event& event, core::BytesView body) 
   const Meaning meaning = metric->meaning;
   const double samples = body.empty() ? 1 : bounded_count(core::decode<double>(body));
   if (meaning == Meaning::utilization) {
-    nodes.set_utilization(event, metric->resource, now, totals);
+    nodes.set_utilization(event, metric->resource, now, members, totals);
   } else if (meaning == Meaning::response_time) {
-    nodes.on_answer(event.node, samples, totals);
+    nodes.on_answer(event.node, samples, event.value, totals);
   } else if (meaning == Meaning::lost_writes) {
-    const double before = std::exchange(lost_writes[{event.node, event.type}], event.value);
-    totals[lost_writes_column] += bounded_count(event.value - (event.value < before ? 0 : before));
+    totals[lost_writes_column] += increase_of(event);
+  } else if (meaning == Meaning::lock_wait) {
+    contention.on_waits(members.nodes[event.node], samples, event.value, totals);
+  } else if (meaning == Meaning::conflict) {
+    contention.on_conflicts(members.nodes[event.node], increase_of(event), totals);
   } else if (meaning == Meaning::unpublished) {
     unpublished[event.node] = bounded_count(event.value);
   } else if (meaning == Meaning::shed_request) {
@@ -196,6 +205,11 @@ void Account::Impl::on_metric(const record::Event& event, core::BytesView body) 
   } else if (members.has(event.peer)) {
     connections.on_sample(event, *metric, samples, members, now, totals);
   }
+}
+
+double Account::Impl::increase_of(const record::Event& counter) {
+  const double before = std::exchange(counters[{counter.node, counter.type}], counter.value);
+  return bounded_count(counter.value - (counter.value < before ? 0 : before));
 }
 
 void Account::Impl::on_topic_fact(const record::Event& event, const core::TopicFact& fact) {
@@ -261,16 +275,18 @@ void Account::on_name(record::NameId id, std::string_view name) {
     impl_->metrics.resize(id + 1);
   }
   impl_->names[id] = strings::truncate(name, kMaxNameBytes);
+  if (name == core::name_of(core::Resource::disk)) impl_->disk_name = id;
   const core::Metric* const metric = catalog::find_metric(name);
   if (metric == nullptr || metric->meaning == Meaning::none ||
-      metric->meaning == Meaning::lock_wait || metric->meaning == Meaning::finished_job)
+      metric->meaning == Meaning::finished_job)
     return;
   // What a part reports of its node is also in the node's own metric. But inboxes count one by one,
   // since some inbox may be full at every moment while each has room on average.
+  using enum core::Metric::Meaning;
   const bool is_about_node =
-      metric->meaning == Meaning::utilization || metric->meaning == Meaning::response_time ||
-      metric->meaning == Meaning::shed_request || metric->meaning == Meaning::lost_writes ||
-      metric->meaning == Meaning::unpublished;
+      std::ranges::contains(std::array{utilization, response_time, shed_request, lost_writes,
+                                       lock_wait, conflict, unpublished},
+                            metric->meaning);
   const bool is_by_part = metric->resource == core::Resource::inbox;
   if (!is_about_node || core::is_part_name(name) == is_by_part) impl_->metrics[id] = metric;
 }
@@ -293,12 +309,12 @@ core::Time Account::now() const { return impl_->now; }
 Outcome Account::Impl::describe(RequestQuery& query, core::Time from, core::Time until) const {
   Outcome outcome{.from = from, .until = until};
   query.fill(outcome);
-  outcome.connections =
-      connections.between(totals.read(from, now), totals.read(until, now), members);
+  const Totals::Reading before = totals.read(from, now), after = totals.read(until, now);
+  outcome.connections = connections.between(before, after, members);
   connections.add_legs(from, until, now, members, outcome.connections);
   outcome.nodes = nodes.loads(from, until, now, members, totals);
-  outcome.lost_writes =
-      totals.read(until, now).count_since(totals.read(from, now), lost_writes_column);
+  outcome.contentions = contention.between(before, after, outcome, members);
+  outcome.lost_writes = after.count_since(before, lost_writes_column);
   for (const Violation& violation : violations)
     if (violation.at >= from && violation.at < until) outcome.violations.push_back(violation);
   outcome.incidents = query.incidents(from, until, commands);

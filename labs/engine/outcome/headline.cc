@@ -101,8 +101,9 @@ std::string overload_clause(const Outcome& outcome, const std::string& group) {
       full.size() == 1 && std::ranges::count(outcome.nodes, group, &NodeLoad::group) > 1;
   // More workers or cores are no cure for these.
   if (node.is_machine_full() && node.fullest != core::Resource::cpu)
-    return "The " + core::text(node.fullest) + " of " + (is_alone ? "node " + node.name : group) +
-           " is overloaded";
+    return reason_clause(
+        name_resource(node.fullest, node.link, is_alone ? "node " + node.name : group) +
+        " is overloaded");
   return is_alone ? "Node " + node.name + " is overloaded"
                   : reason_clause('`' + group + "` is overloaded");
 }
@@ -265,10 +266,13 @@ Story subscriptions_story(const Outcome& outcome) {
   Story story{.harm = subscription_sentence(*worst),
               .cause = cause_sentence(outcome, worst->subscriber, {}),
               .health = worst->health()};
-  for (const Connection& calls : outcome.connections)
-    if (story.cause.empty() && calls.caller == worst->subscriber &&
-        !overload_clause(outcome, calls.callee).empty())
-      story.cause = overload_clause(outcome, calls.callee) + ".";
+  for (const Connection& calls : outcome.connections) {
+    if (!story.cause.empty() || calls.caller != worst->subscriber) continue;
+    if (const std::string overload = overload_clause(outcome, calls.callee); !overload.empty())
+      story.cause = overload + ".";
+    else if (const Contention rows = outcome.contention_in(calls.callee); rows.is_heavy())
+      story.cause = reason_clause(rows.clause()) + ".";
+  }
   if (story.cause.empty() && worst->oldest_age >= kLongWait && !worst->always_fails() &&
       worst->processed < worst->published)
     story.cause = backlog_sentence(outcome, *worst);

@@ -9,21 +9,11 @@ namespace {
 
 double in_seconds(core::Duration length) { return core::to_ms(length) / 1000; }
 
-// Workers wait for the machine, so they are full whenever it is. The messages of an inbox wait for both.
-void set_fullest(NodeLoad& load, const std::array<double, core::kResourceCount>& shares,
-                 bool has_workers) {
-  using enum core::Resource;
-  constexpr double kWorthShowing = 0.1, kAsFull = 0.95;
-  const auto share = [&](core::Resource resource) {
-    return shares[static_cast<std::size_t>(resource)];
-  };
-  const core::Resource machine = std::ranges::max(std::array{cpu, disk, network}, {}, share);
-  const double most = std::ranges::max(shares);
-  load.cpu_share = share(cpu);
-  load.fullest_share = most;
-  if (has_workers || most >= kWorthShowing) load.utilization = most;
-  if (share(machine) > kAsFull * most) load.fullest = machine;
-  else if (share(workers) < kAsFull * most) load.fullest = inbox;
+// Both of its ends give it the same name.
+std::string name_link(GroupId one, GroupId other, const Members& members) {
+  const std::string first = '`' + members.group_name(std::min(one, other)) + '`';
+  if (one == other) return "link between the nodes of " + first;
+  return "link between " + first + " and `" + members.group_name(std::max(one, other)) + '`';
 }
 
 }  // namespace
@@ -60,16 +50,23 @@ void NodeUsage::on_send(const record::Event& event, std::size_t bytes, const Mem
 }
 
 void NodeUsage::set_utilization(const record::Event& sample, core::Resource resource,
-                                core::Time now, Totals& totals) {
+                                core::Time now, const Members& members, Totals& totals) {
   // A node reports more than 1 just after it has lost workers, and a damaged file reports anything.
   constexpr double kMaxShare = 1000;
   constexpr std::size_t kMaxMeters = 64;
   count_busy_time(sample.node, now, totals);
   std::vector<Meter>& meters = nodes_[sample.node].meters;
-  auto meter = std::ranges::find(meters, sample.type, &Meter::metric);
+  std::optional<GroupId> link_to;
+  if (resource == core::Resource::network && members.has(sample.peer))
+    link_to = members.nodes[sample.peer].group;
+  for (Meter& meter : meters)
+    if (meter.metric == sample.type) meter.share = 0;
+  auto meter = std::ranges::find_if(meters, [&](const Meter& known) {
+    return known.metric == sample.type && known.link_to == link_to;
+  });
   if (meter == meters.end()) {
     if (meters.size() == kMaxMeters) return;
-    meter = meters.insert(meter, {sample.type, resource, totals.add_columns(1)});
+    meter = meters.insert(meter, {sample.type, resource, link_to, totals.add_columns(1)});
   }
   meter->share = sample.value >= 0 ? std::min(sample.value / 100, kMaxShare) : 0;
 }
@@ -118,20 +115,51 @@ std::vector<NodeLoad> NodeUsage::loads(core::Time from, core::Time until, core::
                  .shed = after.count_since(before, column(id, kShed))});
     load.calls = after.count_since(before, column(id, kCalls)) +
                  after.count_since(before, column(id, kRetries));
-    std::array<double, core::kResourceCount> shares{};
-    for (const Meter& meter : nodes_[id].meters) {
-      // What it has last reported says nothing about an earlier moment.
-      double share = until < totals.last_tick() ? 0 : meter.share;
-      if (counted > from)
-        share = (complete[meter.column] - before[meter.column]) / in_seconds(counted - from);
-      double& most = shares[static_cast<std::size_t>(meter.resource)];
-      most = std::clamp(share, most, 1.0);
+    const auto gain_of = [&](Column which) {
+      return after[column(id, which)] - before[column(id, which)];
+    };
+    load.answer_ms = gain_of(kAnswerMs);
+    if (gain_of(kDiskWaits) >= 1 && until > from) {
+      load.disk_wait_share = std::min(1.0, gain_of(kDiskMs) / core::to_ms(until - from));
+      load.disk_wait_ms = gain_of(kDiskMs) / gain_of(kDiskWaits);
     }
-    set_fullest(
-        load, shares,
-        std::ranges::count(nodes_[id].meters, core::Resource::workers, &Meter::resource) > 0);
+    std::vector<Meter> meters = nodes_[id].meters;
+    for (Meter& meter : meters) {
+      // What it has last reported says nothing about an earlier moment.
+      if (until < totals.last_tick()) meter.share = 0;
+      if (counted > from)
+        meter.share = (complete[meter.column] - before[meter.column]) / in_seconds(counted - from);
+    }
+    set_fullest(load, member.group, meters, members);
   }
   return result;
+}
+
+// Workers wait for the machine, so they are full whenever it is. The messages of an inbox wait for both.
+void NodeUsage::set_fullest(NodeLoad& load, GroupId group, const std::vector<Meter>& meters,
+                            const Members& members) {
+  using enum core::Resource;
+  constexpr double kWorthShowing = 0.1, kAsFull = 0.95;
+  // The meters of the network take turns, so their shares add up.
+  const auto share = [&](core::Resource resource) {
+    double total = 0;
+    for (const Meter& meter : meters)
+      if (meter.resource == resource)
+        total = resource == network ? total + meter.share : std::max(total, meter.share);
+    return std::clamp(total, 0.0, 1.0);
+  };
+  const core::Resource machine = std::ranges::max(std::array{cpu, disk, network}, {}, share);
+  const double most = std::max({share(machine), share(workers), share(inbox)});
+  load.cpu_share = share(cpu);
+  load.fullest_share = most;
+  if (std::ranges::contains(meters, workers, &Meter::resource) || most >= kWorthShowing)
+    load.utilization = most;
+  if (share(machine) > kAsFull * most) load.fullest = machine;
+  else if (share(workers) < kAsFull * most) load.fullest = inbox;
+  if (load.fullest != network) return;
+  const Meter fullest = std::ranges::max(
+      meters, {}, [](const Meter& meter) { return meter.resource == network ? meter.share : -1; });
+  if (fullest.link_to) load.link = name_link(group, *fullest.link_to, members);
 }
 
 }  // namespace outcome

@@ -14,15 +14,21 @@ class NodeUsage {
   // The events are of valid nodes.
   void on_send(const record::Event& event, std::size_t bytes, const Members& members,
                Totals& totals);
-  void on_answer(core::NodeId node, double count, Totals& totals) const {
+  void on_answer(core::NodeId node, double count, double ms_each, Totals& totals) const {
     totals[column(node, kAnswers)] += count;
+    totals[column(node, kAnswerMs)] += count * bounded_count(ms_each);
+  }
+  void on_disk_wait(core::NodeId node, double ms, Totals& totals) const {
+    ++totals[column(node, kDiskWaits)];
+    totals[column(node, kDiskMs)] += bounded_count(ms);
   }
   void on_shed(core::NodeId node, double count, Totals& totals) const {
     totals[column(node, kShed)] += count;
   }
-  // The value of the sample is the percentage of that resource that is busy from now on.
+  // The value of the sample is the percentage of that resource that is busy from now on. A peer says that
+  // it is about the link to that node.
   void set_utilization(const record::Event& sample, core::Resource resource, core::Time now,
-                       Totals& totals);
+                       const Members& members, Totals& totals);
   void on_crash(core::NodeId node, core::Time now, Totals& totals);
   // Adds the time that the nodes have been busy since they last reported.
   void on_tick(core::Time tick, Totals& totals);
@@ -32,13 +38,23 @@ class NodeUsage {
                               const Members& members, const Totals& totals) const;
 
  private:
-  enum Column : std::size_t { kCalls, kRetries, kAnswers, kShed, kColumns };
+  enum Column : std::size_t {
+    kCalls,
+    kRetries,
+    kAnswers,
+    kAnswerMs,
+    kShed,
+    kDiskWaits,
+    kDiskMs,
+    kColumns
+  };
   // A node can have several of one resource, such as an inbox for each subscription.
   struct Meter {
     record::NameId metric = 0;
     core::Resource resource{};
-    std::size_t column = 0;  // Of its busy seconds.
-    double share = 0;        // As last reported.
+    std::optional<GroupId> link_to{};  // One metric has a meter for each group that it has named.
+    std::size_t column = 0;            // Of its busy seconds.
+    double share = 0;                  // As last reported.
   };
   struct Node {
     std::vector<Meter> meters{};
@@ -49,6 +65,10 @@ class NodeUsage {
     return first_column_ + node * kColumns + which;
   }
   void count_busy_time(std::size_t node, core::Time until, Totals& totals);
+
+  // For one stretch: how busy each meter of that node has been.
+  static void set_fullest(NodeLoad& load, GroupId group, const std::vector<Meter>& meters,
+                          const Members& members);
 
   std::vector<Node> nodes_;  // By ID.
   std::size_t first_column_;

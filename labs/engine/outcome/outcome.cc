@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "labs/engine/timeline/percentile.h"
+#include "mechanisms/core/text.h"
 
 namespace outcome {
 namespace {
@@ -58,6 +59,17 @@ bool NodeLoad::is_overloaded() const {
   return shed >= 3 || is_machine_full() || (utilization >= 0.95 && answered > 0);
 }
 
+std::string_view NodeLoad::fullest_label() const {
+  return link.empty() ? core::name_of(fullest) : "link";
+}
+
+std::string name_resource(core::Resource resource, const std::string& link,
+                          const std::string& owner) {
+  if (!link.empty()) return "the " + link;
+  return "the " + core::text(resource) +
+         (resource == core::Resource::network ? " card of " : " of ") + owner;
+}
+
 // A failed attempt is tried again, so by itself it is no more than a warning.
 Health Subscription::health() const {
   constexpr core::Duration kFarBehind = std::chrono::seconds(10);
@@ -87,6 +99,11 @@ const Connection* Outcome::find_connection(std::string_view caller, std::string_
   for (const Connection& connection : connections)
     if (connection.caller == caller && connection.callee == callee) return &connection;
   return nullptr;
+}
+
+Contention Outcome::contention_in(std::string_view store) const {
+  const auto found = std::ranges::find(contentions, store, &Contention::store);
+  return found == contentions.end() ? Contention{} : *found;
 }
 
 }  // namespace outcome

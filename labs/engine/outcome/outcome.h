@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "labs/engine/outcome/contention.h"
 #include "mechanisms/core/ids.h"
 #include "mechanisms/core/location.h"
 #include "mechanisms/core/time.h"
@@ -133,13 +134,23 @@ struct NodeLoad {
   // Of its fullest resource, from 0 to 1. Nullopt if it has no workers, and its machine is all but idle.
   std::optional<double> utilization{};
   core::Resource fullest{};
+  // If that is the network, and not its own card: "link between `api` and `db`".
+  std::string link{};
   double cpu_share = 0, fullest_share = 0;  // However small.
   std::uint64_t calls = 0;                  // That it has received.
   std::uint64_t answered = 0, shed = 0;     // Of a node with a queue of requests.
+  double answer_ms = 0;                     // That those answers have taken it, together.
+  // The share of the time in which it could do nothing but wait for its disk, and how long one such wait took.
+  double disk_wait_share = 0, disk_wait_ms = 0;
 
   bool is_machine_full() const;
   bool is_overloaded() const;
+  std::string_view fullest_label() const;  // "CPU", "link"
 };
+
+// "the disk of `db`", "the link between `api` and `db`". `link` is as in NodeLoad, and `owner` names the nodes.
+std::string name_resource(core::Resource resource, const std::string& link,
+                          const std::string& owner);
 
 // A time in which an endpoint failed or a subscription fell behind.
 struct Incident {
@@ -171,7 +182,8 @@ struct Outcome {
   std::vector<Locality> localities{};  // Empty in a system without regions.
   std::vector<Connection> connections{};
   std::vector<Subscription> subscriptions{};
-  std::vector<NodeLoad> nodes{};  // By ID - 1.
+  std::vector<NodeLoad> nodes{};          // By ID - 1.
+  std::vector<Contention> contentions{};  // Of the stores that have any to speak of.
   std::vector<Incident> incidents{};
   std::vector<Violation>
       violations{};  // The first hundred of the run, as far as they are in the stretch.
@@ -184,6 +196,7 @@ struct Outcome {
   // Empty if it has had no requests.
   Requests endpoint(std::string_view name) const;
   const Connection* find_connection(std::string_view caller, std::string_view callee) const;
+  Contention contention_in(std::string_view store) const;  // Empty if it has none.
   // "41 % of checkout requests fail. The breaker from api to orders is open. Browse
   // requests are unaffected." Nullopt if users and subscribers are served as they should be.
   std::optional<Headline> headline() const;

@@ -106,9 +106,10 @@ void World::put_on_link(core::NodeId from, core::NodeId to, std::uint32_t type,
       links_.transmit(from, to, size + unheld, std::max(*streamed, machine.send(now_, size)));
   if (passage.fate == TransitResult::Outcome::cut) return drop_packet(original, from, to, cut_);
   if (passage.fate == TransitResult::Outcome::lost) return drop_packet(original, from, to, lost_);
-  if (passage.occupies > core::Duration{})
-    for (const core::NodeId end : {from, to})
-      slot(end).machine.use_link(from, to, passage.occupies, passage.sent);
+  if (passage.occupies > core::Duration{}) {
+    machine.use_link({.peer = to, .is_outgoing = true}, passage.occupies, passage.sent);
+    slot(to).machine.use_link({.peer = from}, passage.occupies, passage.sent);
+  }
   packets_[original].corrupt = passage.fate == TransitResult::Outcome::corrupt;
   const auto launch = [&](std::uint32_t index, core::Time arrival) {
     if (passage.fate == TransitResult::Outcome::held) clogged_packets_.emplace_back(arrival, index);

@@ -35,6 +35,13 @@ class JsonEncoder {
             {"is_estimate", run.is_estimate()}};
   }
 
+  Json encode(const outcome::Contention& rows) {
+    return {{"store", rows.store},
+            {"attempts", rows.attempts},
+            {"waits", rows.waits},
+            {"conflicts", rows.conflicts}};
+  }
+
   Json encode(const review::LoadPoint& p) {
     return {{"rate", p.rate},
             {"served", p.served},
@@ -46,8 +53,7 @@ class JsonEncoder {
             {"utilization", p.utilization},
             {"queue", p.queue},
             {"queue_utilization", p.queue_utilization},
-            {"conflicting", p.conflicting},
-            {"abort_share", p.abort_share},
+            {"contention", p.contention ? encode(*p.contention) : Json()},
             {"run", encode(p.run)},
             {"load_run", encode(p.load_run)}};
   }

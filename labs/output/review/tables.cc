@@ -137,17 +137,20 @@ std::string range_of_tail(const review::LoadPoint& point, const review::Design& 
          " to " + wording::milliseconds(most);
 }
 
+std::string name_busiest(const review::LoadPoint& point) {
+  const auto percent = [](double share) { return strings::format_percent(share, 0); };
+  if (const auto& rows = point.contention)
+    return "rows in " + wording::group(rows->store) + ", " + percent(rows->share()) +
+           (rows->is_queue() ? " wait" : " conflict");
+  if (point.queue.empty()) return wording::group(point.busiest) + ", " + percent(point.utilization);
+  return point.queue + ", about " + percent(point.queue_utilization) + " in use";
+}
+
 Table load_table(const Reviewed& reviewed) {
   Table table{"Load test, with the times of " + timed_requests(reviewed.design.requirements),
               {"load", "served", "median", tail_name(reviewed.design.requirements), "busiest", ""}};
   for (const review::LoadPoint& point : reviewed.report.load.curve) {
-    const std::string busiest =
-        !point.conflicting.empty() ? "conflicts in `" + point.conflicting + "` abort " +
-                                         strings::format_percent(point.abort_share, 0)
-        : point.queue.empty()
-            ? "`" + point.busiest + "`, " + strings::format_percent(point.utilization, 0)
-            : point.queue + ", about " + strings::format_percent(point.queue_utilization, 0) +
-                  " in use";
+    const std::string busiest = name_busiest(point);
     const bool is_unsettled = !point.unsettled().empty();
     std::string problem = is_unsettled ? point.unsettled() : "does not hold";
     if (point.is_fragile) problem = "a burst brings it down";

@@ -198,8 +198,10 @@ void Database::begin_commit(Step& step, TransactionId id) {
 void Database::commit_locally(Step& step, TransactionId id) {
   const auto branch = branches_.find(id);
   if (branch == branches_.end()) return abort_transaction(step, id, "it was aborted");
-  if (const std::string why = data_.conflict(id); !why.empty())
+  if (const std::string why = data_.conflict(id); !why.empty()) {
+    step.count(metrics::kConflicts);
     return abort_transaction(step, id, why);
+  }
   const ActiveTransaction t = running_.at(id);
   const Writes writes = data_.writes(id);
   const std::int64_t change = branch->second.change;

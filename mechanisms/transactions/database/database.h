@@ -80,9 +80,9 @@ class Database {
   using Invariants = DatabaseInvariants;
   using Step = core::Step;
   static constexpr std::array kMetrics{
-      &metrics::kCommits,   &metrics::kLockWait,  &metrics::kAborts,
-      &metrics::kDeadlocks, &metrics::kWaiting,   &metrics::kInDoubt,
-      &metrics::kVersions,  &metrics::kLogWrites, &metrics::kAccounts};
+      &metrics::kCommits,   &metrics::kLockWait, &metrics::kAborts,  &metrics::kConflicts,
+      &metrics::kDeadlocks, &metrics::kWaiting,  &metrics::kInDoubt, &metrics::kVersions,
+      &metrics::kLogWrites, &metrics::kAccounts};
 
   Database(const core::Roster& roster, const Settings& settings, Durable durable);
   void start(Step& step);
@@ -251,8 +251,10 @@ class Database {
   bool lock(TransactionId id, Branch& branch, const Access& access);
   void try_access(Step& step, TransactionId id);
   void on_lock_wait(Step& step, TransactionId id);
+  static void end_lock_wait(Step& step, Branch& branch);
   AccessResult perform_access(TransactionId id, Branch& branch, const Access& access);
   void abort_branch(Step& step, TransactionId id, const std::string& why);
+  void abort_for_conflict(Step& step, TransactionId id, const std::string& why);
   void drop_branch(Step& step, TransactionId id);
   void install_writes(const Writes& writes, std::uint64_t writer, std::int64_t change);
   void finish_branch(Step& step, TransactionId id, bool commit);

@@ -43,6 +43,7 @@ void Database::handle(Step& step, core::NodeId, const Probe& m) {
     std::string cycle;
     for (const TransactionId id : m.path) cycle += (cycle.empty() ? "" : " -> ") + name_of(id);
     step.count(metrics::kDeadlocks);
+    step.count(metrics::kConflicts);
     return abort_transaction(step, m.path.front(), "a deadlock across databases, " + cycle);
   }
   ActiveTransaction& t = it->second;

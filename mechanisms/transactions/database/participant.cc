@@ -97,14 +97,13 @@ void Database::try_access(Step& step, TransactionId id) {
     if (!branch.waits_since) branch.waits_since = step.now;
     return on_lock_wait(step, id);
   }
-  if (const auto since = std::exchange(branch.waits_since, std::nullopt))
-    step.timing(metrics::kLockWait, core::to_ms(step.now - *since));
+  end_lock_wait(step, branch);
   const Access access = *std::exchange(branch.waiting, std::nullopt);
   if (settings_.control == ConcurrencyControl::mvcc &&
       settings_.write_conflicts == WriteConflictCheck::at_write && access.writes() &&
       data_.has_write_conflict(id, access.key))
-    return abort_branch(step, id,
-                        "another transaction has changed " + access.key + " since this one began");
+    return abort_for_conflict(
+        step, id, "another transaction has changed " + access.key + " since this one began");
   ++branch.keys_locked;
   storage::look_up(step, access.key);
   send_to(step, branch.coordinator,
@@ -129,10 +128,15 @@ void Database::on_lock_wait(Step& step, TransactionId id) {
   if (settings_.deadlocks == DeadlockPolicy::detect && roster_.peers.size() > 1)
     step.set_timer(TimerKind::probe, id, settings_.resend);
   for (const TransactionId victim : locks_.choose_victims(id, settings_.deadlocks))
-    abort_branch(step, victim,
-                 settings_.deadlocks == DeadlockPolicy::detect
-                     ? "it is the youngest in a deadlock"
-                     : "an older transaction has the lock, or wants it");
+    abort_for_conflict(step, victim,
+                       settings_.deadlocks == DeadlockPolicy::detect
+                           ? "it is the youngest in a deadlock"
+                           : "an older transaction has the lock, or wants it");
+}
+
+void Database::end_lock_wait(Step& step, Branch& branch) {
+  if (const auto since = std::exchange(branch.waits_since, std::nullopt))
+    step.timing(metrics::kLockWait, core::to_ms(step.now - *since));
 }
 
 AccessResult Database::perform_access(TransactionId id, Branch& branch, const Access& access) {
@@ -273,7 +277,14 @@ void Database::abort_branch(Step& step, TransactionId id, const std::string& why
   drop_branch(step, id);
 }
 
+void Database::abort_for_conflict(Step& step, TransactionId id, const std::string& why) {
+  if (const auto it = branches_.find(id); it != branches_.end() && !it->second.prepared)
+    step.count(metrics::kConflicts);
+  abort_branch(step, id, why);
+}
+
 void Database::drop_branch(Step& step, TransactionId id) {
+  if (const auto it = branches_.find(id); it != branches_.end()) end_lock_wait(step, it->second);
   data_.abort(id);
   branches_.erase(id);
   step.cancel_timer(TimerKind::orphan, id);

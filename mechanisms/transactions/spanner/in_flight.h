@@ -54,8 +54,9 @@ struct Branch {  // What a transaction has here.
   // Of its accesses, those before this one came already: a copy of their message does not count.
   std::uint32_t next = 0;
   std::optional<Lock> waiting;
-  bool voted = false;         // It may not be aborted by others any more.
-  bool deciding = false;      // This range coordinates, and its decision is under way.
+  std::optional<core::Time> waits_since;  // Once that has been refused.
+  bool voted = false;                     // It may not be aborted by others any more.
+  bool deciding = false;                  // This range coordinates, and its decision is under way.
   Timestamp until = 0;        // It voted without writes: if it commits, then before this.
   std::uint64_t session = 0;  // The client's, if this range coordinates.
   core::Time heard{};

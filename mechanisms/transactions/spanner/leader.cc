@@ -19,6 +19,11 @@ Timestamp unreported_commit(const LeaderState& led, const TabletState& data,
   return latest;
 }
 
+void end_lock_wait(core::Step& step, Branch& branch) {
+  if (const auto since = std::exchange(branch.waits_since, std::nullopt))
+    step.timing(metrics::kLockWait, core::to_ms(step.now - *since));
+}
+
 }  // namespace
 
 // Its lease says that no other leader serves this range yet (section 4.1.1).
@@ -152,16 +157,20 @@ void Spanner::handle(Step& step, core::NodeId from, const Lock& m) {
   if (led->locks.lock(m.id, m.key,
                       m.write ? transactions::LockMode::write : transactions::LockMode::read))
     return grant_lock(step, range, m.id);
+  branch.waits_since = step.now;
   for (const TransactionId victim :
        led->locks.choose_victims(m.id, transactions::DeadlockPolicy::wound_wait))
     if (const auto other = led->branches.find(victim);
-        other != led->branches.end() && !other->second.voted)
+        other != led->branches.end() && !other->second.voted) {
+      step.count(metrics::kConflicts);
       abort_branch(step, range, victim, "an older transaction wants its lock");
+    }
 }
 
 void Spanner::grant_lock(Step& step, RangeId range, TransactionId id) {
   const auto it = leads_.at(range).branches.find(id);
   if (it == leads_.at(range).branches.end() || !it->second.waiting) return;
+  end_lock_wait(step, it->second);
   const Lock lock = *std::exchange(it->second.waiting, std::nullopt);
   storage::look_up(step, lock.key);
   send_to(step, it->second.gateway,
@@ -180,7 +189,7 @@ void Spanner::abort_branch(Step& step, RangeId range, TransactionId id, const st
 
 void Spanner::release_locks(Step& step, RangeId range, TransactionId id) {
   LeaderState& led = leads_.at(range);
-  led.branches.erase(id);
+  if (auto gone = led.branches.extract(id)) end_lock_wait(step, gone.mapped());
   led.open.erase(id);
   for (const TransactionId served : led.locks.release(id)) grant_lock(step, range, served);
 }

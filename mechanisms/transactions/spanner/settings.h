@@ -125,10 +125,18 @@ using core::BetterDirection;
 inline constexpr core::Metric kCommits{"spanner_commits_total", Kind::counter, "transactions",
                                        "Transactions that were committed.",
                                        BetterDirection::higher};
-inline constexpr core::Metric kAborts =
-    core::with_meaning(core::Metric::Meaning::aborted,
-                       {"spanner_aborts_total", Kind::counter, "transactions",
-                        "Aborted attempts. Most are retried.", BetterDirection::lower});
+inline constexpr core::Metric kAborts{"spanner_aborts_total", Kind::counter, "transactions",
+                                      "Aborted attempts. Most are retried.",
+                                      BetterDirection::lower};
+inline constexpr core::Metric kConflicts = core::with_meaning(
+    core::Metric::Meaning::conflict,
+    {"spanner_conflicts_total", Kind::counter, "transactions",
+     "Attempts that were aborted because an older one wanted their lock.", BetterDirection::lower});
+inline constexpr core::Metric kLockWait =
+    core::with_meaning(core::Metric::Meaning::lock_wait,
+                       {"spanner_lock_wait_ms", Kind::timing, "ms",
+                        "How long a transaction waited for a lock, until it got it or was aborted.",
+                        BetterDirection::lower});
 inline constexpr core::Metric kCommitWait{
     "spanner_commit_wait_ms", Kind::timing, "ms",
     "How long a commit waited until its timestamp was certainly past.", BetterDirection::lower};

@@ -118,9 +118,9 @@ class Spanner {
   using Step = core::Step;
   static constexpr auto& kAdminCommands = consensus::kRangeAndRaftCommands;
   static constexpr auto kMetrics = core::concat_metrics(
-      std::array{&metrics::kCommits, &metrics::kAborts, &metrics::kCommitWait,
-                 &metrics::kClockError, &metrics::kSnapshotReads, &metrics::kLocalReads,
-                 &metrics::kRestarts, &metrics::kCollected},
+      std::array{&metrics::kCommits, &metrics::kAborts, &metrics::kConflicts, &metrics::kLockWait,
+                 &metrics::kCommitWait, &metrics::kClockError, &metrics::kSnapshotReads,
+                 &metrics::kLocalReads, &metrics::kRestarts, &metrics::kCollected},
       consensus::kRangeMetrics, consensus::AnyServer::kMetrics, ntp::Client::kMetrics);
   static constexpr std::string_view kLeadingRole = consensus::AnyServer::kLeadingRole,
                                     kEpochWord = consensus::AnyServer::kEpochWord;

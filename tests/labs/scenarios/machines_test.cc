@@ -26,9 +26,9 @@ TEST(Machine, ALinkThatIsHoursBehindIsBusy) {
   using namespace std::chrono_literals;
   constexpr std::size_t kNetwork = 2;
   world::Machine machine;
-  machine.use_link(core::NodeId(1), core::NodeId(2), 3h, core::kStart + 3h);
+  machine.use_link({.peer = 2}, 3h, core::kStart + 3h);
   for (const core::Duration time : {1s, 2s})
-    EXPECT_EQ(machine.measure(core::kStart + time).value()[kNetwork], 100);
+    EXPECT_EQ(machine.measure(core::kStart + time).value().percent[kNetwork], 100);
 }
 
 TEST(Machine, WorkNeedsACoreAndWaitingDoesNot) {

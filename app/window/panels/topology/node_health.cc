@@ -126,9 +126,9 @@ NodeProblem worst_problem(const RunView& view, const NameCache& names, const rec
   if (const auto& loads = view.line.recent_outcome(view.at).nodes;
       node.id <= loads.size() && loads[node.id - 1].is_machine_full()) {
     // "Disk full" would be taken for its space.
-    const core::Resource resource = loads[node.id - 1].fullest;
-    const std::string full = std::string(core::name_of(resource)) +
-                             (resource == core::Resource::disk ? " too busy" : " full");
+    const outcome::NodeLoad& load = loads[node.id - 1];
+    const std::string full = std::string(load.fullest_label()) +
+                             (load.fullest == core::Resource::disk ? " too busy" : " full");
     return {full, false, false, full};
   }
   if (doubted.size() == 1) return {"suspected by " + node_name(view.run, doubted.front())};

@@ -1,6 +1,7 @@
 #include "labs/analysis/review/causes/waits.h"
 
 #include "labs/analysis/review/runs/own_settings.h"
+#include "labs/analysis/review/wording.h"
 
 namespace review {
 
@@ -61,7 +62,7 @@ const world::Group* most_awaited_by(const LoadResult& load, std::string group) {
   }
 }
 
-std::string slow_network_card(const LoadResult& load, const std::set<std::string>& groups) {
+std::string slow_card_or_link(const LoadResult& load, const std::set<std::string>& groups) {
   const double length_ms = core::to_ms(load.outcome.until - load.outcome.from);
   std::string slowest;
   double longest_ms = load.tail.median_ms / 4;
@@ -69,7 +70,9 @@ std::string slow_network_card(const LoadResult& load, const std::set<std::string
     if (!groups.contains(node.group) || node.fullest != core::Resource::network || node.calls == 0)
       continue;
     const double ms = node.fullest_share * length_ms / static_cast<double>(node.calls);
-    if (ms > longest_ms) std::tie(slowest, longest_ms) = std::pair(node.group, ms);
+    if (ms <= longest_ms) continue;
+    slowest = outcome::name_resource(node.fullest, node.link, wording::group(node.group));
+    longest_ms = ms;
   }
   return slowest;
 }

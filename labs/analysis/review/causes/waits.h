@@ -17,8 +17,9 @@ const world::Group* slowest_lock(const LoadResult& load, const world::Group& gro
 // it makes no calls.
 const world::Group* most_awaited_by(const LoadResult& load, std::string group);
 
-// The one of those groups whose card or link is busy for much of the time that a call takes. May be empty.
-std::string slow_network_card(const LoadResult& load, const std::set<std::string>& groups);
+// The card or the link of one of those groups that is busy for much of the time that a call takes, by its name
+// in a sentence. May be empty.
+std::string slow_card_or_link(const LoadResult& load, const std::set<std::string>& groups);
 
 // Whether the group has a rate limit that makes requests wait, and gets enough of them for that.
 bool is_near_its_queueing_limit(const LoadResult& load, const world::Group& group);

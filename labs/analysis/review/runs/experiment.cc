@@ -34,14 +34,6 @@ bool counts_jobs(const core::Metric& metric) {
 bool counts_unpublished(const core::Metric& metric) {
   return metric.meaning == core::Metric::Meaning::unpublished;
 }
-
-bool counts_aborts(const core::Metric& metric) {
-  return metric.meaning == core::Metric::Meaning::aborted;
-}
-
-bool times_lock_waits(const core::Metric& metric) {
-  return metric.meaning == core::Metric::Meaning::lock_wait;
-}
 bool is_report(const record::Event& event) {
   return event.kind == record::EventKind::violation ||
          (event.kind == record::EventKind::note && event.value == 1);
@@ -72,8 +64,6 @@ Experiment::Experiment(Runner& runner, const world::System& system, std::uint64_
       detections_(system, shows_detection),
       jobs_(system, counts_jobs),
       unpublished_(system, counts_unpublished, /*resolution=*/std::chrono::milliseconds(20)),
-      lock_waits_(system, times_lock_waits, /*resolution=*/std::chrono::milliseconds(100)),
-      aborts_(system, counts_aborts, /*resolution=*/std::chrono::milliseconds(20)),
       reports_(is_report),
       early_calls_(is_about_call) {
   for (const world::Group& group : system.groups)
@@ -104,8 +94,6 @@ Experiment::Experiment(const Experiment& other)
       detections_(other.detections_),
       jobs_(other.jobs_),
       unpublished_(other.unpublished_),
-      lock_waits_(other.lock_waits_),
-      aborts_(other.aborts_),
       disks_(other.disks_),
       reports_(other.reports_),
       early_calls_(other.early_calls_),
@@ -118,7 +106,7 @@ void Experiment::add_own_listeners() {
   world_.add_listener(&account_);
   world_.add_listener(&detections_);
   world_.add_listener(&disks_);
-  for (MetricEvents* events : {&jobs_, &unpublished_, &lock_waits_, &aborts_})
+  for (MetricEvents* events : {&jobs_, &unpublished_})
     if (events->has_metrics()) world_.add_listener(events);
   if (system().judge) world_.add_listener(&reports_);
   if (!has_users_) world_.add_listener(&early_calls_);
@@ -214,16 +202,6 @@ double Experiment::finished_share(const Period& timer, core::Time since) const {
                 begin + timer.length;
   }
   return periods > 0 ? finished / periods : 1;
-}
-
-std::string Experiment::contended_store(core::Time since) const {
-  constexpr double kLongMs = 100;
-  std::map<core::NodeId, double> before = lock_waits_.values_at(since);
-  for (const auto& [node, ms] : lock_waits_.values_at(now()))
-    if (const world::Group& group = group_of(system(), node);
-        ms > kLongMs && ms != before[node] && group.kind->has_local_store)
-      return group.name;
-  return "";
 }
 
 ActionCounts Experiment::action_counts() const {

@@ -96,9 +96,6 @@ class Experiment final : public check::TrialRun {
   // Of its whole periods since then, the share in which some node has finished it.
   double finished_share(const Period& timer, core::Time since) const;
   const MetricEvents& unpublished() const { return unpublished_; }
-  const MetricEvents& aborts() const { return aborts_; }
-  // A store in which a transaction has just waited long for a row. Empty if there is none.
-  std::string contended_store(core::Time since) const;
   const DiskShares& disk_shares() const { return disks_.shares(); }
   ActionCounts action_counts() const;
   Usage usage() const { return account_.usage(); }
@@ -117,7 +114,7 @@ class Experiment final : public check::TrialRun {
   Evidence evidence_;
   world::SimulatedWorld world_;
   outcome::Account account_;
-  MetricEvents detections_, jobs_, unpublished_, lock_waits_, aborts_;
+  MetricEvents detections_, jobs_, unpublished_;
   DiskSpace disks_;
   KeptEvents reports_, early_calls_;
   std::map<std::pair<std::string, std::string>, std::int64_t> job_starts_;  // By group and timer.

@@ -409,6 +409,7 @@ Busiest busiest_in(const outcome::Outcome& outcome, const std::string& group) {
     if (utilization < busiest.utilization) continue;
     busiest.utilization = utilization;
     busiest.resource = utilization > 0 ? node.fullest : core::Resource::cpu;
+    busiest.link = node.link;
   }
   return busiest;
 }
@@ -440,59 +441,9 @@ Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcom
   return busiest;
 }
 
-std::string Conflicts::sentence() const {
-  return "Transactions that change the same keys conflict in " + wording::group(store) +
-         ", which aborts " + wording::percent(share) + " of their attempts.";
-}
-
-Conflicts worst_conflicts(const Experiment& experiment, const outcome::Outcome& outcome,
-                          const ActionCounts& actions) {
-  std::map<std::string, double> aborts;  // By store.
-  std::map<core::NodeId, double> before = experiment.aborts().values_at(outcome.from);
-  for (const auto& [node, total] : experiment.aborts().values_at(outcome.until))
-    aborts[group_of(experiment.system(), node).name] += std::max(0.0, total - before[node]);
-  // A transaction whose check fails is aborted too.
-  double stopped = 0;
-  for (const ActionId& step : actions.reached()) stopped += actions.of(step).stopped;
-  const double declined = std::max(stopped - static_cast<double>(outcome.all.failed),
-                                   static_cast<double>(outcome.all.declined));
-  Conflicts worst;
-  for (const auto& [store, count] : aborts) {
-    double attempts = count - declined + 1;
-    for (const outcome::Connection& calls : outcome.connections)
-      if (calls.callee == store) attempts += static_cast<double>(calls.calls - calls.failed);
-    if (count - declined > std::max(10.0, worst.share * attempts))
-      worst = {store, (count - declined) / attempts};
-  }
-  return worst;
-}
-
-// Both of its ends report it.
-std::string narrow_link(const world::System& system, const outcome::Outcome& outcome,
-                        const Busiest& busiest) {
-  if (busiest.resource != core::Resource::network) return "";
-  for (const outcome::Connection& calls : outcome.connections) {
-    if (calls.caller != busiest.group && calls.callee != busiest.group) continue;
-    const world::Group &caller = *system.find(calls.caller), &callee = *system.find(calls.callee);
-    const auto regions_of = [&](const world::Group& group) {
-      std::set<core::Region> regions;
-      for (const core::Location& place : places_of(system, group)) regions.insert(place.region);
-      return regions;
-    };
-    const std::uint64_t bandwidth =
-        regions_of(caller) != regions_of(callee) && system.link.regions.bandwidth > 0
-            ? system.link.regions.bandwidth
-            : system.link.bandwidth;
-    const auto is_limited = [&](const world::Group& end) {
-      const Busiest own = busiest_in(outcome, end.name);
-      const std::uint64_t card = system.machine_of(end).network_bandwidth;
-      return (card == 0 || 4 * bandwidth < card) && own.resource == core::Resource::network &&
-             own.utilization > 0.9 * busiest.utilization;
-    };
-    if (bandwidth > 0 && is_limited(caller) && is_limited(callee))
-      return "link between " + wording::group(caller.name) + " and " + wording::group(callee.name);
-  }
-  return "";
+outcome::Contention worst_contention(const outcome::Outcome& outcome) {
+  if (outcome.contentions.empty()) return {};
+  return std::ranges::max(outcome.contentions, {}, &outcome::Contention::share);
 }
 
 FullestPool fullest_pool(const world::System& system, const outcome::Outcome& outcome) {

@@ -12,7 +12,6 @@ inline constexpr double kSaturated = 0.98, kNearlyFull = 0.9;  // Utilization.
 inline constexpr double kQueuesUp = 0.7;  // Above this one, a queue decides the tail.
 inline constexpr double kComfortable = 0.6;
 inline constexpr double kMaxFailedShare = 0.01;
-inline constexpr double kManyConflicts = 0.2;  // As a share of a store's attempts.
 
 // By their name in a sentence: "requests" for all, "`checkout` requests", "writes".
 using RequestClasses = std::map<std::string, outcome::Requests>;
@@ -80,6 +79,7 @@ struct Busiest {
   core::Resource resource{};
   double utilization = 0;
   double group_utilization = 0;  // The mean of its nodes.
+  std::string link{};            // As in NodeLoad.
 };
 // Of the locks that all requests share. Its utilization is only an estimate, from the length of its queue.
 Busiest busiest_lock(const world::System& system, const outcome::Outcome& outcome);
@@ -88,19 +88,8 @@ Busiest busiest_of(const world::System& system, const outcome::Outcome& outcome)
 // In the second in which most requests have failed.
 Busiest busiest_while_failing(const Experiment& experiment, const outcome::Outcome& outcome);
 
-// Of the stores, the one that aborts the largest share of its attempts because transactions conflict.
-struct Conflicts {
-  std::string store{};
-  double share = 0;
-
-  std::string sentence() const;
-};
-Conflicts worst_conflicts(const Experiment& experiment, const outcome::Outcome& outcome,
-                          const ActionCounts& actions);
-
-// "link between `api` and `db`", if that and not its network card is what keeps the node busy. Otherwise empty.
-std::string narrow_link(const world::System& system, const outcome::Outcome& outcome,
-                        const Busiest& busiest);
+// That of the store in which the largest share of the attempts is affected. May be empty.
+outcome::Contention worst_contention(const outcome::Outcome& outcome);
 
 // Of the connections that users wait for, the one whose calls must most often wait for their turn at the caller.
 struct FullestPool {

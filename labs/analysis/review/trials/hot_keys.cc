@@ -4,6 +4,7 @@
 
 #include "labs/analysis/review/runs/data_uses.h"
 #include "labs/analysis/review/wording.h"
+#include "labs/engine/outcome/holdup.h"
 #include "labs/text/strings.h"
 
 namespace review {
@@ -34,10 +35,9 @@ HottestKey hottest_fixed_key(const LoadResult& load) {
   return hottest;
 }
 
-}  // namespace
-
-std::string describe_hot_row(const LoadResult& load, const world::Group& store,
-                             double hottest_share) {
+// A store does not say which rows are contended, but the handlers tell which one is wanted most.
+std::string describe_hot_row(const LoadResult& load, const world::Group& store) {
+  const double hottest_share = load.hottest_key.share;
   const world::System system = with_active_users(load);
   const auto hottest_key_of = [&](const DataUse& use) {
     return strings::replace_all(use.key, "{key}", load.hottest_key.key);
@@ -55,21 +55,34 @@ std::string describe_hot_row(const LoadResult& load, const world::Group& store,
         (mentions(use.key, "{") ? hottest_share : 1) * use.rate * calls->mean_wait_ms() / 1000;
     if (under_way > std::exchange(most, std::max(most, under_way))) hottest = &use;
   }
-  if (hottest == nullptr) return "";
-  return " Transactions queue for a row lock in " + wording::group(store.name) + ", since " +
-         wording::group(hottest->service->name) + " changes the same key " +
-         wording::group(hottest_key_of(*hottest)) + " in " +
-         (mentions(hottest->key, "{") ? wording::percent(hottest_share) : "each") +
-         " of them. Spread that over several keys.";
+  if (hottest != nullptr)
+    return " " + wording::group(hottest->service->name) + " changes the same key " +
+           wording::group(hottest_key_of(*hottest)) + " in " +
+           (mentions(hottest->key, "{") ? wording::percent(hottest_share) : "each") +
+           " of its transactions. Spread that over several keys.";
+  if (hottest_share < 0.05) return "";
+  return " " + wording::percent(hottest_share) + " of the requests are for the key " +
+         wording::group(load.hottest_key.key) + ".";
 }
 
-std::string describe_conflicts(const LoadResult& load) {
-  if (load.conflicts.share < kMaxFailedShare) return "";
-  const auto& [key, share] = load.hottest_key;
-  return " " + load.conflicts.sentence() +
-         (share < 0.05 ? ""
-                       : " " + wording::percent(share) + " of the requests are for the key " +
-                             wording::group(key) + ".");
+}  // namespace
+
+bool is_contended(const LoadResult& load, const world::Group& store) {
+  const outcome::Contention rows = load.outcome.contention_in(store.name);
+  const outcome::Connection* longest = nullptr;
+  for (const outcome::Connection& calls : load.outcome.connections)
+    if (calls.callee == store.name &&
+        (longest == nullptr || calls.waited_ms() > longest->waited_ms()))
+      longest = &calls;
+  return rows.is_heavy() || (longest != nullptr && outcome::explains(rows, *longest));
+}
+
+std::string describe_contention(const LoadResult& load, const world::Group& store) {
+  const outcome::Contention rows = load.outcome.contention_in(store.name);
+  if (rows.share() < kMaxFailedShare && !is_contended(load, store)) return "";
+  return " " + strings::capitalize(rows.clause()) +
+         (rows.is_queue() ? ", which delays " : ", which aborts ") +
+         wording::percent(rows.share()) + " of their attempts." + describe_hot_row(load, store);
 }
 
 std::string describe_hot_lock(const LoadResult& load, const world::Group& locks) {

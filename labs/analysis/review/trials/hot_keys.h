@@ -5,14 +5,13 @@
 
 namespace review {
 
-// If transactions would hold one key of that store for much of the time. `hottest_share`: of the requests that
-// have the most popular of the users' keys. With 0, only the keys that the handlers spell out are suspected.
-std::string describe_hot_row(const LoadResult& load, const world::Group& store,
-                             double hottest_share = 0);
+// Whether the calls to that store spend much of their time on each other.
+bool is_contended(const LoadResult& load, const world::Group& store);
+// How often the transactions in that store wait or conflict, and over which key. Empty if that is too seldom to
+// matter for a percentile.
+std::string describe_contention(const LoadResult& load, const world::Group& store);
 
 // If one key explains at least half of what the busiest node has to do.
-// Empty if too few attempts are aborted to matter for a percentile.
-std::string describe_conflicts(const LoadResult& load);
 std::string describe_hot_key(const LoadResult& load);
 
 // What to do about the waits for a lock of that group.

@@ -48,7 +48,7 @@ bool add_points(Runner& runner, const Design& design, std::vector<double> rates,
 }
 
 void name_what_gives_way(const LoadPoint& bad, LoadTest& test) {
-  test.conflicting = bad.conflicting;
+  test.contention = bad.contention;
   test.full_queue = bad.queue_utilization >= kGivesWay ? bad.queue : "";
   if (!bad.behind.empty() && bad.utilization < kSaturated) test.saturates = bad.behind;
   else test.saturates = bad.utilization >= kGivesWay ? bad.busiest : "";

@@ -50,22 +50,18 @@ bool has_had_answer(const Experiment& experiment, const outcome::Connection& cal
 }
 
 void name_fullest_queue(const LoadResult& load, LoadPoint& point) {
-  if (std::string link = narrow_link(load.system, load.outcome, load.busiest); !link.empty()) {
-    std::tie(point.queue, point.queue_utilization) = std::pair(link, point.utilization);
-    return;
-  }
   // The transactions that contend for a row fill any pool on their way, too.
   const double fullest = std::max(point.utilization, load.lock.utilization);
-  if (fullest < kNearlyFull &&
-      (load.conflicts.share > std::max({0.05, fullest, load.pool.utilization}) ||
-       (!point.holds && load.conflicts.share > kManyConflicts))) {
-    std::tie(point.conflicting, point.abort_share) =
-        std::tie(load.conflicts.store, load.conflicts.share);
+  if (const outcome::Contention rows = worst_contention(load.outcome);
+      fullest < kNearlyFull && (rows.share() > std::max({0.05, fullest, load.pool.utilization}) ||
+                                (!point.holds && rows.is_heavy()))) {
+    point.contention = rows;
     return;
   }
-  if (fullest < kNearlyFull && !load.contended_store.empty()) {
+  if (!load.busiest.link.empty() &&
+      point.utilization >= std::min(kNearlyFull, fullest_queue(load))) {
     std::tie(point.queue, point.queue_utilization) =
-        std::pair("row lock in " + wording::group(load.contended_store), 1);
+        std::pair(load.busiest.link, point.utilization);
     return;
   }
   const double utilization = std::max(load.lock.utilization, load.pool.utilization);
@@ -298,10 +294,12 @@ bool is_hot_spot(const LoadResult& load) {
          load.system.find(load.busiest.group)->kind->works;
 }
 
+// Random arrivals find a row locked as often as it is (Wolff, Poisson Arrivals See Time Averages, 1982).
 double fullest_queue(const LoadResult& load) {
-  return std::min(
-      std::max({load.busiest.utilization, load.lock.utilization, load.pool.utilization}),
-      kSaturated);
+  const outcome::Contention rows = worst_contention(load.outcome);
+  return std::min(std::max({load.busiest.utilization, load.lock.utilization, load.pool.utilization,
+                            rows.is_queue() ? rows.share() : 0}),
+                  kSaturated);
 }
 
 bool allow_for_bursts(LoadResult& load) {
@@ -417,7 +415,6 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
   load.refusing_broker = broker_that_refuses(load.system, load.outcome);
   load.disks = experiment.disk_shares();
   load.actions = experiment.action_counts().since(start.actions);
-  load.conflicts = worst_conflicts(experiment, load.outcome, load.actions);
   load.lags = check::longest_lags(experiment.account(), from, until);
   for (auto& [subscriber, lag] : load.lags) lag += relay_delay(experiment, load.outcome);
   load.point = {
@@ -434,7 +431,6 @@ LoadResult measure_since(Experiment& experiment, const Design& design, const Str
       .busiest = load.busiest.group,
       .utilization = load.busiest.utilization,
       .run = experiment.evidence("A load of " + wording::rate(experiment.rate()), until)};
-  if (!load.point.holds) load.contended_store = experiment.contended_store(from);
   name_fullest_queue(load, load.point);
   if (load.failures.are_too_many() && load.busiest.utilization < kNearlyFull)
     load.busiest_in_outage = busiest_while_failing(experiment, load.outcome);

@@ -24,8 +24,6 @@ struct LoadResult {
   // A group that admits more than its rate limit, until its burst is used up.
   std::string over_limit{};
   std::string refusing_broker{};  // It makes a relay drop messages, which no user notices.
-  std::string contended_store{};  // If the load does not hold.
-  Conflicts conflicts{};
   std::optional<Gauges::Gauge> rising{};
   check::Lags lags{};
   DiskShares disks{};               // At its end.
@@ -53,7 +51,7 @@ struct LoadResult {
 bool is_good(const LoadPoint& point, const Design& design);
 // Whether one node is far busier than its group. A leader is meant to be busier than its followers.
 bool is_hot_spot(const LoadResult& load);
-// The highest utilization of a node, a lock or a pool.
+// The highest utilization of a node, a lock, a row or a pool.
 double fullest_queue(const LoadResult& load);
 // Once a queue is too long, it stays so for a while, and so its failures say less than their number suggests.
 // Returns whether the load holds, or may only seem not to.

@@ -1,4 +1,6 @@
 // How a world puts the work of its nodes on their machines, and records where the time goes.
+#include <ranges>
+
 #include "labs/engine/world/world.h"
 #include "mechanisms/core/containers/sized_value.h"
 
@@ -123,8 +125,10 @@ void World::measure_machine(core::NodeId node) {
   NodeSlot& s = slot(node);
   const std::optional<Machine::Loads> loads = s.machine.measure(now_);
   if (!loads) return;
-  for (std::size_t i = 0; i < loads->size(); ++i)
-    record_sample(node, 0, {.metric = kMachineMetrics[i], .value = (*loads)[i]}, 0);
+  for (const auto [metric, percent] : std::views::zip(kMachineMetrics, loads->percent)) {
+    const core::NodeId peer = metric == &kNetworkBusy ? loads->link_to : core::kNobody;
+    record_sample(node, 0, {.metric = metric, .value = percent, .peer = peer}, 0);
+  }
   if (!s.machine.was_idle())
     schedule_for_life(s.machine.next_measurement(), EntryKind::measure, node);
 }

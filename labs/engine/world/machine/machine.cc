@@ -1,6 +1,7 @@
 #include "labs/engine/world/machine/machine.h"
 
 #include <cmath>
+#include <tuple>
 #include <utility>
 
 namespace world {
@@ -145,9 +146,9 @@ std::optional<core::Time> Machine::stream(core::Time now, std::uint64_t bytes, M
   return std::max(sent, receiver->in_.pass_large(now, length));
 }
 
-void Machine::use_link(core::NodeId from, core::NodeId to, core::Duration length, core::Time end) {
-  LinkUsage& link = links_[{from, to}];
-  link = {.used = link.used + length, .end = end};
+void Machine::use_link(Link link, core::Duration length, core::Time end) {
+  LinkUsage& usage = links_[link];
+  usage = {.used = usage.used + length, .end = end};
 }
 
 std::optional<Machine::Loads> Machine::measure(core::Time now) {
@@ -164,19 +165,22 @@ std::optional<Machine::Loads> Machine::measure(core::Time now) {
   const double period = ns_of(now - measured_);
   const double cpu = core_count_ == 0 ? 0 : ns_of(used_.cpu - left.cpu) / core_count_;
   core::Duration network = std::max(used_.sending - left.sending, used_.receiving - left.receiving);
-  for (const auto& [ends, link] : links_) network = std::max(network, link.used - link.left(now));
-  const Loads loads{rounded_percent(cpu / period, 1e-5),
-                    rounded_percent(ns_of(used_.disk) / period, 0.1),
-                    rounded_percent(ns_of(network) / period, 0.1),
-                    rounded_percent(share_of(stored_, spec_.memory), 0.1),
-                    rounded_percent(share_of(stored_, spec_.disk), 0.1)};
+  core::NodeId link_to = core::kNobody;
+  for (const auto& [link, usage] : links_)
+    if (const core::Duration used = usage.used - usage.left(now); used > network)
+      std::tie(network, link_to) = std::pair(used, link.peer);
+  const std::array loads{rounded_percent(cpu / period, 1e-5),
+                         rounded_percent(ns_of(used_.disk) / period, 0.1),
+                         rounded_percent(ns_of(network) / period, 0.1),
+                         rounded_percent(share_of(stored_, spec_.memory), 0.1),
+                         rounded_percent(share_of(stored_, spec_.disk), 0.1)};
   const bool is_idle = std::max({loads[0], loads[1], loads[2]}) < kIdle;
   if (is_idle && was_idle_ && now - measured_ < kLongest) return std::nullopt;
   was_idle_ = is_idle;
   used_ = left;
-  for (auto& [ends, link] : links_) link.used = link.left(now);
+  for (auto& [link, usage] : links_) usage.used = usage.left(now);
   measured_ = now;
-  return loads;
+  return Loads{.percent = loads, .link_to = loads[2] > 0 ? link_to : core::kNobody};
 }
 
 }  // namespace world

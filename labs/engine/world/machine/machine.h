@@ -109,16 +109,24 @@ class Machine {
   // What a message leaves out of its values (sized_value.h) passes both cards at once. Returns when
   // it has, or nothing if either has too much to do. `receiver` is null if the link is cut.
   std::optional<core::Time> stream(core::Time now, std::uint64_t bytes, Machine* receiver);
+  struct Link {
+    core::NodeId peer{};
+    bool is_outgoing = false;
+    friend auto operator<=>(const Link&, const Link&) = default;
+  };
   // One of its links has a bandwidth of its own, and carries a message for `length`, until `end`.
-  void use_link(core::NodeId from, core::NodeId to, core::Duration length, core::Time end);
+  void use_link(Link link, core::Duration length, core::Time end);
 
   // --- How busy it is.
 
   static constexpr core::Duration kMeasured = std::chrono::milliseconds(100);
   core::Time next_measurement() const { return next_measurement_; }
-  // In percent, in the order of kMachineMetrics, since the last result. A machine that is nearly
-  // idle has one only every second.
-  using Loads = std::array<double, kMachineMetrics.size()>;
+  struct Loads {
+    std::array<double, kMachineMetrics.size()> percent{};  // In the order of kMachineMetrics.
+    // The other end of its fullest link, if that is fuller than its network card.
+    core::NodeId link_to = core::kNobody;
+  };
+  // Since the last result. A machine that is nearly idle has one only every second.
   std::optional<Loads> measure(core::Time now);
   bool was_idle() const { return was_idle_; }  // At the last result.
 
@@ -168,7 +176,7 @@ class Machine {
   double misses_ = 0;  // The fraction of a page that earlier requests have left over.
   double cpu_divisor_ = 1;
   MachineSpec spec_;
-  std::map<std::pair<core::NodeId, core::NodeId>, LinkUsage> links_;
+  std::map<Link, LinkUsage> links_;
 };
 
 }  // namespace world

@@ -412,7 +412,7 @@ TEST(NamedCause, IsTheQueueInWhichRequestsTimeOut) {
 }
 
 TEST(NamedCause, IsABusyNetworkCardAndNotTheDistance) {
-  EXPECT_TRUE(ends_as(Status::missed, "queue for a link or the network card of `api`",
+  EXPECT_TRUE(ends_as(Status::missed, "queue for the network card of `api`",
                       small_design("value_bytes = '250kB', to.api.attempt_timeout = '1s'",
                                    "{ name = 'api', kind = 'replica', count = 1, "
                                    "machine.network_bandwidth = '12.5MB' }",
@@ -517,7 +517,7 @@ TEST(NamedCause, IsTheNetworkCardThatLargeValuesPass) {
             "{ name = 'db', kind = 'database', count = 1 }",
         {{"load", load}, {"latency", "p99 < 60 ms"}});
   };
-  EXPECT_TRUE(ends_as(Status::missed, "or the network card of `api`.", uploads_at("4/s")));
+  EXPECT_TRUE(ends_as(Status::missed, "pass the network card of `api`.", uploads_at("4/s")));
   EXPECT_TRUE(ends_as(Status::missed, "library of `db` repeats slow calls", uploads_at("12/s")));
 }
 
@@ -654,7 +654,21 @@ TEST(LoadTable, NamesTheRowThatTransactionsFightOver) {
                    api("on.buy = 'db.txn get sold add sold 1'") +
                        "{ name = 'db', kind = 'database', count = 1, machine.sync = '3ms' }",
                    {{"load", "300/s"}}));
-  EXPECT_EQ(report.load.curve.at(0).conflicting, "db") << summary_of(report);
+  EXPECT_EQ(report.load.curve.at(0).contention.value().store, "db");
+  EXPECT_FALSE(program::has(summary_of(report), "row lock")) << "this store takes no locks";
+}
+
+// Each holds the row for the pause between its steps, and 60 x 10 ms is 60 %.
+TEST(LoadTable, GivesTheUseOfARowThatIsNotFullYet) {
+  const Report report =
+      quick_review(small_design("",
+                                api("on.buy = 'db.txn add sold 1 put order:{id} x'") +
+                                    "{ name = 'db', kind = 'database', count = 1, settings = { "
+                                    "control = 'locking', pause = '10ms' } }",
+                                {{"load", "60/s"}}));
+  const outcome::Contention rows = report.load.curve.at(0).contention.value();
+  EXPECT_NEAR(rows.share(), 0.6, 0.08);
+  EXPECT_TRUE(program::has(summary_of(report), "waiting for a row lock")) << summary_of(report);
 }
 
 TEST(LoadTable, TakesNoDeclinedTransactionForAConflict) {
@@ -663,7 +677,7 @@ TEST(LoadTable, TakesNoDeclinedTransactionForAConflict) {
                                 api("on.buy = 'db.txn get {key} require 1 add {key} -1'") +
                                     "{ name = 'db', kind = 'database', count = 1 }",
                                 {}));
-  EXPECT_EQ(report.load.curve.at(0).conflicting, "") << summary_of(report);
+  EXPECT_FALSE(report.load.curve.at(0).contention) << summary_of(report);
 }
 
 TEST(LoadTable, NamesWhatTheVerdictOnTheLoadNames) {

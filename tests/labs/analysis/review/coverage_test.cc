@@ -287,7 +287,7 @@ TEST(NamedCause, IsTheResourceWhereTheTimeWent) {
                       small_design("", api("on.view = 'work 30ms'"), fast)));
   Design narrow = small_design("value_bytes = '20kB'", api("on.save = 'work 1ms'"), {});
   narrow.system.link.bandwidth = 500'000;
-  EXPECT_TRUE(ends_as(Status::missed, "a link", narrow));
+  EXPECT_TRUE(ends_as(Status::missed, "the link between `users` and `api`", narrow));
 }
 
 TEST(NamedCause, IsNoQueueIfTheTimeIsTheCalleesOwn) {

@@ -328,7 +328,92 @@ TEST(Outcome, TheFullNetworkCardOfACallerIsNamedAndNotItsCallee) {
                       "machine.network_bandwidth = \"120MB\"\non.save = [\"blobs.put\"]") +
                 group("blobs", "dynamo", 3, "machine = \"large\""));
   run.run_for(10s);
-  EXPECT_TRUE(said(run).ends_with("The network of api is overloaded.")) << said(run);
+  EXPECT_TRUE(said(run).ends_with("The network card of api is overloaded.")) << said(run);
+}
+
+TEST(Outcome, AFullLinkIsNamedAndNotTheCardsAtItsEnds) {
+  SystemRun run(users_of_api("rate = 100, value_bytes = 100000") +
+                group("api", "service", 1, "on.save = \"archive.keep\"\nsettings.workers = 500") +
+                group("archive", "service", 1, "on.keep = \"work 1ms\""));
+  run.apply("bandwidth api -> archive 2500KiB");
+  run.run_for(5s);
+  EXPECT_TRUE(said(run).ends_with("The link between api and archive is overloaded.")) << said(run);
+  const core::Time full = run.world.now();
+  run.apply("bandwidth api -> archive off");
+  run.run_for(40s);
+  EXPECT_EQ(present(run).nodes.back().link, "");
+  EXPECT_EQ(run.stats.account().between(full - 1s, full).nodes.back().fullest_label(), "link");
+}
+
+std::string buyers_of_one_item(int rate, const std::string& store) {
+  return users_of_api("rate = " + std::to_string(rate)) +
+         group("api", "service", 1,
+               "on.buy = \"db.txn add sold 1 put order:{id} x\"\nsettings.workers = 500") +
+         store;
+}
+
+TEST(Outcome, ARowLockIsNamedAndNotTheStoreThatTimesOut) {
+  SystemRun run(buyers_of_one_item(
+      150, group("db", "database", 1, "settings = { control = \"locking\", pause = \"10ms\" }")));
+  run.run_for(10s);
+  EXPECT_TRUE(said(run).ends_with("Transactions queue for a row lock in db.")) << said(run);
+  EXPECT_EQ(present(run).endpoint("buy").reason, "transactions queue for a row lock in `db`");
+  EXPECT_EQ(present(run).contention_in("db").conflicts, 0u) << "a timeout is no conflict";
+  run.apply("crash db");
+  run.run_for(8s);
+  EXPECT_FALSE(said(run).contains("row lock")) << said(run);
+}
+
+TEST(Outcome, ConflictsAreNamedAndNotThePoolThatTheyFill) {
+  SystemRun run(users_of_api("rate = 1200") +
+                group("api", "service", 1, "on.save = \"db.put\"\nsettings.workers = 2000") +
+                group("db", "database", 1, "machine.sync = \"40ms\""));
+  run.run_for(6s);
+  EXPECT_TRUE(said(run).ends_with("the same keys conflict in db.")) << said(run);
+}
+
+TEST(Outcome, HasTheWaitsForRowsInSpanner) {
+  SystemRun run(buyers_of_one_item(100, group("db", "spanner", 3)));
+  run.run_for(5s);
+  EXPECT_GT(present(run).contention_in("db").waited_ms, 0);
+}
+
+TEST(Outcome, TheWaitsOfASubscriberForARowAreNamed) {
+  SystemRun run(
+      users_of_api("rate = 150") + group("api", "service", 1, "on.buy = \"events.publish sold\"") +
+      group("events", "queue", 1) +
+      group("books", "service", 3, "on.\"events.sold\" = \"db.txn add sold 1 put row:{id} x\"") +
+      group("db", "database", 1, "settings = { control = \"locking\", pause = \"10ms\" }"));
+  run.run_for(12s);
+  EXPECT_TRUE(said(run).contains("Transactions queue for a row lock in db.")) << said(run);
+}
+
+TEST(Outcome, ASlowDiskIsNamedAlthoughItIsNotFull) {
+  for (const std::string sync : {"150ms", "90ms"}) {
+    SystemRun run(
+        users_of_api("rate = 50") +
+        group("api", "service", 1, "on.save = \"work 12ms; db.put\"\nsettings.workers = 1") +
+        group("db", "database", 1, "machine.sync = \"" + sync + "\""));
+    const Outcome outcome = run.measure(60s);
+    EXPECT_TRUE(outcome.all.reason.starts_with("calls to `db` wait for its disk"))
+        << outcome.all.reason;
+  }
+}
+
+TEST(Outcome, ASlowCallIsNamedEvenIfTheNextIsNeverAnsweredInTime) {
+  const auto reason_with = [](const std::string& first, const std::string& second) {
+    const auto waiting = [](const std::string& name, const std::string& time) {
+      return group(name, "service", 1, "on.find = \"wait " + time + "\"\nsettings.workers = 200");
+    };
+    SystemRun run(
+        users_of_api("rate = 20") +
+        group("api", "service", 1, "on.view = \"a.find; b.find\"\nsettings.workers = 100") +
+        waiting("a", first) + waiting("b", second));
+    run.run_for(8s);
+    return present(run).all.reason;
+  };
+  EXPECT_EQ(reason_with("900ms", "150ms"), "calls from `api` to `a` use up the time");
+  EXPECT_EQ(reason_with("600ms", "2s"), "`b` does not answer in time");
 }
 
 TEST(Outcome, AFullDiskQueueIsNamed) {

@@ -197,7 +197,7 @@ class FrameBuilder {
       all.push_back({busy_text(*busy), "busy"});
     else if (busy && !group_.clients)
       all.push_back({busy_text(*busy),
-                     std::string(core::name_of(recent_.nodes[busiest - 1].fullest)) + " busy",
+                     std::string(recent_.nodes[busiest - 1].fullest_label()) + " busy",
                      Health::degraded});
     if (frame_.parent && !group_.clients && received_rate(nodes_) > 0)
       all.push_back({rate_label(received_rate(nodes_)), "received"});
@@ -476,6 +476,9 @@ class FrameBuilder {
                   charts::figure_text(slow.mean_answer_ms().value_or(slow.mean_wait_ms()), "ms"),
               health};
     if (holdup.group() != group_.name) return {"", Health::normal};
+    if (holdup.place == outcome::Holdup::Place::rows)
+      return {holdup.contention.is_queue() ? "rows are locked" : "writes conflict", health};
+    if (holdup.place == outcome::Holdup::Place::disk) return {"disk is slow", health};
     const bool is_queue = holdup.place == outcome::Holdup::Place::queue;
     return {is_queue ? "overloaded" : "waits for " + slow.awaited, health};
   }
