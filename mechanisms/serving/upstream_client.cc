@@ -403,10 +403,8 @@ void UpstreamClient::on_reply(Step& step, core::NodeId from, const Reply& reply)
     return;
   }
   const auto it = attempts_.find(reply.id);
-  if (it == nullptr && is_failure(reply.status) && !uses_library()) {
-    late_reason_ = reason_for(reply);
-    late_reply_at_ = step.now;
-  }
+  if (it == nullptr && is_failure(reply.status) && !uses_library())
+    late_reasons_.on_late_failure(reply.id, reason_for(reply), step.now);
   // Too late, or from the wrong node.
   if (it == nullptr || it->second.target != from) return;
   const auto call = calls_.find(it->second.call);
@@ -533,9 +531,9 @@ void UpstreamClient::on_timer(Step& step, Timer timer) {
       of->second.uncertain = true;
       // A silent node may have handed off its shards and died, leaving no node to redirect us.
       if (settings_.route == RoutingMode::table) request_table(step);
-      const bool is_explained = step.now - late_reply_at_ < settings_.timeout;
-      return on_attempt_failed(
-          step, of, make_reply(Status::timed_out, is_explained ? late_reason_ : ""), target);
+      const std::string reason = late_reasons_.on_timeout(timer.key, of->second.request.endpoint,
+                                                          step.now, settings_.timeout);
+      return on_attempt_failed(step, of, make_reply(Status::timed_out, reason), target);
     }
     case UpstreamTimer::room:
       if (call == nullptr || !bulkhead_.abandon(timer.key)) return;

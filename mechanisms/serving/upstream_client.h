@@ -32,6 +32,7 @@
 
 #include "mechanisms/core/containers/id_map.h"
 #include "mechanisms/interfaces/call.h"
+#include "mechanisms/serving/late_reasons.h"
 #include "mechanisms/serving/messages.h"
 #include "mechanisms/serving/upstream_insides.h"
 #include "mechanisms/serving/upstream_metrics.h"
@@ -272,10 +273,7 @@ class UpstreamClient {
   std::map<std::uint64_t, core::NodeId> probes_;  // Unanswered probes.
   std::set<core::NodeId>
       standby_;  // Out of the pool at their own wish, and probed until that ends.
-  // A callee that waits in vain for another can say so only after our own timeout. Its last such
-  // reply explains the next timeouts.
-  std::string late_reason_;
-  core::Time late_reply_at_{};
+  LateReasons late_reasons_;
   std::deque<Result> ended_;
   std::uint64_t last_ = 0;
   std::uint64_t turn_ = 0;  // Round-robin counter for reads over owner and replicas.

@@ -174,11 +174,18 @@ void correct_reasons(Outcome& outcome) {
   const auto correct = [&](Requests& requests) {
     if (requests.failed == 0) return;
     const auto path = failing_path(outcome, most_failing_users(outcome), requests.failed / 2 + 1);
-    const auto is_blamed = [&](const Connection* calls) {
-      return blames(requests.reason, calls->callee);
+    const std::optional<Holdup> holdup = holdup_along(path, outcome, requests);
+    if (!holdup) return;
+    // The path is that of most failures, and another endpoint may fail elsewhere. But all wait in the same queue.
+    const auto is_blamed_wrongly = [&](const Connection& calls) {
+      const bool is_on_path =
+          std::ranges::contains(path, &calls) && 2 * requests.failed > outcome.all.failed;
+      const bool is_behind_queue = holdup->place == Holdup::Place::queue &&
+                                   calls.caller == holdup->group() && begin_too_late(calls);
+      return blames(requests.reason, calls.callee) &&
+             (&calls == holdup->failing || is_on_path || is_behind_queue);
     };
-    if (const std::optional<Holdup> holdup = holdup_along(path, outcome, requests);
-        holdup && std::ranges::any_of(path, is_blamed))
+    if (std::ranges::any_of(outcome.connections, is_blamed_wrongly))
       requests.reason = holdup->reason();
   };
   correct(outcome.all);

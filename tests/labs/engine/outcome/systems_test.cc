@@ -1,4 +1,5 @@
 // What the account says about real systems in trouble.
+#include "labs/engine/outcome/holdup.h"
 #include "labs/engine/outcome/summary.h"
 #include "tests/labs/systems/system_run.h"
 
@@ -414,6 +415,18 @@ TEST(Outcome, ASlowCallIsNamedEvenIfTheNextIsNeverAnsweredInTime) {
   };
   EXPECT_EQ(reason_with("900ms", "150ms"), "calls from `api` to `a` use up the time");
   EXPECT_EQ(reason_with("600ms", "2s"), "`b` does not answer in time");
+}
+
+TEST(Outcome, AnEndpointIsNotGivenTheReasonOfAnother) {
+  SystemRun run(
+      users_of_api("rate = 100") +
+      group("api", "service", 1,
+            "on.buy = \"stock.take\"\non.view = \"index.find\"\nsettings.workers = 500") +
+      group("stock", "service", 1, "on.take = \"wait 60ms\"\nsettings.workers = 2") +
+      group("index", "service", 1, "on.find = \"wait 80%*5ms+20%*3s\"\nsettings.workers = 500"));
+  const Outcome outcome = run.measure(20s);
+  EXPECT_TRUE(blames(outcome.endpoint("buy").reason, "stock")) << outcome.endpoint("buy").reason;
+  EXPECT_TRUE(blames(outcome.endpoint("view").reason, "index")) << outcome.endpoint("view").reason;
 }
 
 TEST(Outcome, AFullDiskQueueIsNamed) {
