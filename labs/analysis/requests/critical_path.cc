@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "labs/analysis/requests/armed_timers.h"
 #include "labs/engine/catalog/kinds.h"
@@ -15,6 +16,9 @@ using record::EventKind;
 
 // A disk may have been busy since before the request began.
 constexpr std::size_t kEarlierRows = 5'000;
+
+// Nodes measure waits in fractional milliseconds.
+constexpr core::Duration kRounding = std::chrono::microseconds(2);
 
 // A damaged file may have any number here.
 core::Duration length_of(const Event& e) {
@@ -115,14 +119,47 @@ class PathWalker {
 
   // `released`: when the effects of this step took place.
   void walk_back(Event step, core::Time released, core::Time stop) {
-    while (released > stop) {
+    inside_.clear();
+    for (std::set<std::uint64_t> walked; released > stop && walked.insert(step.id).second;) {
       add_step(step, released);
-      const std::optional<Event> before = add_arrival(step);
+      const std::optional<Event> before = back_to_request(step, add_arrival(step));
       const std::optional<Event> cause = before ? event_with_id(before->ref) : std::nullopt;
-      if (!cause || cause->id >= step.id) return;
+      if (!cause) return;
       step = *cause;
       released = before->at;
     }
+  }
+
+  // The chain passes to another request wherever this one has waited for it: for a worker, a lock, a free session or
+  // a batch. It returns to this request's own messages once it has gone back to the beginning of that wait.
+  std::optional<Event> back_to_request(const Event& step, std::optional<Event> before) {
+    for (const auto* const waits : {&lock_waits_, &pool_waits_})
+      if (const auto wait = waits->find(step.id); wait != waits->end())
+        if (const std::size_t row = last_own_message(wait->second); row != timeline::kNone)
+          before = run_.at(row).event;
+    if (!inside_.empty() && (!before || before->at < inside_.back()->arrived))
+      before = run_.at(inside_.back()->row).event;
+    if (!before) return before;
+    const std::size_t row = line_.row_of(before->id);
+    if (!inside_.empty() && row == inside_.back()->row) inside_.pop_back();
+    else if (const auto hop = std::ranges::find(trace_.hops, row, &Hop::reply);
+             hop != trace_.hops.end() && hop->message.empty() && hop->arrived != kNever)
+      inside_.push_back(&*hop);
+    return before;
+  }
+
+  // The row of the last call or reply that has reached that node before the wait. kNone if there is none.
+  std::size_t last_own_message(const Stall& wait) const {
+    std::optional<std::size_t> last;
+    for (const Hop& hop : trace_.hops) {
+      if (hop.is_side_branch || !hop.message.empty()) continue;
+      if (hop.to == wait.node && hop.arrived <= wait.from + kRounding)
+        last = std::max(last, std::optional(hop.row));
+      if (hop.from == wait.node && hop.ended <= wait.from + kRounding &&
+          hop.reply != timeline::kNone)
+        last = std::max(last, std::optional(hop.reply));
+    }
+    return last.value_or(timeline::kNone);
   }
 
   void add_step(const Event& step, core::Time released) {
@@ -175,7 +212,8 @@ class PathWalker {
     add({since, step.at, step.node, Cause::cpu, true});
   }
 
-  void add(const Stall& stall) {
+  void add(Stall stall) {
+    if (!inside_.empty()) stall.from = std::max(stall.from, inside_.back()->asked);
     if (stall.from < stall.until) trace_.stalls.emplace_back(stall).delivery = delivery_;
   }
 
@@ -185,6 +223,8 @@ class PathWalker {
   std::optional<Event> last_client_step_;                       // It has ended the request.
   std::map<std::size_t, std::uint64_t> last_subscriber_steps_;  // By delivery.
   std::size_t delivery_ = timeline::kNone;                      // The one that is being walked.
+  std::vector<const Hop*>
+      inside_;  // The calls whose reply the walk has passed, and not yet their beginning.
   ArmedTimers armed_;
   // By the event that began a step.
   std::map<std::uint64_t, ArmedTimers::Armed> rung_;

@@ -92,6 +92,25 @@ TEST_F(Divided, AQueueIsSeenBesideAQuickerCall) {
       0.8);
 }
 
+TEST_F(Divided, TheWaitsOfOtherRequestsDoNotCoverAnEarlierStep) {
+  const auto after = [](const std::string& step, const std::string& rest, const std::string& rate) {
+    return users_of(
+        "{ name = 's', kind = 'service', settings.workers = 200, machine.cores = 64, on.save = '" +
+            step + "; " + rest +
+            "' }, "
+            "{ name = 'db', kind = 'raft', count = 3, machine.sync = '25ms' }, "
+            "{ name = 'locks', kind = 'coordination', count = 3 }",
+        "rate = " + rate);
+  };
+  const std::string puts = "db.put a{id}; db.put b{id}; db.put c{id}";
+  EXPECT_GT(share_of(requests::Cause::callee, after("wait 600ms", puts, "50")), 0.6) << sentence;
+  EXPECT_GT(share_of(requests::Cause::cpu, after("work 600ms", puts, "50")), 0.6) << sentence;
+  EXPECT_GT(
+      share_of(requests::Cause::callee, after("wait 600ms", "locks.acquire all; work 20ms", "35")),
+      0.7)
+      << sentence;
+}
+
 // The timers of neighboring calls have keys that a double cannot tell apart.
 TEST_F(Divided, ATimeoutIsNoWaitForTheCpu) {
   EXPECT_LT(share_of(requests::Cause::cpu,
