@@ -156,7 +156,7 @@ Table load_table(const Reviewed& reviewed) {
     if (point.is_fragile) problem = "a burst brings it down";
     const auto latency = [&](double ms) {
       // What users get changes once the broker is full, which only some runs reach.
-      if (!point.behind.empty()) return figure("unsettled", point.run);
+      if (!point.behind.empty()) return figure("may rise", point.run);
       // A run that fails ends early, before its timers and rare requests.
       std::string bound;
       if (std::isfinite(ms) && !point.holds && !point.is_fragile) bound = "at least ";
