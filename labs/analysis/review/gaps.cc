@@ -195,6 +195,7 @@ std::string gap_under_load(Examination& examination, Topic topic) {
     return "But failures and retries change the traffic. Make it hold the load first.";
   if (!diagnose_data(design).empty())
     return "But that was with disks of any size. Make the data fit first.";
+  if (std::string gap = gap_in_long_jobs(load); !gap.empty()) return gap;
   if (topic == Topic::budget) return gap_in_cost(design, load);
   if (topic == Topic::latency && !(load.point.holds && examination.usual().point.holds))
     return "But that may not last, since it does not hold the load. Fix that first.";

@@ -35,12 +35,30 @@ double project_backlogs(LoadResult& stretch, double most) {
   return longest;
 }
 
+// A step of that job that has not begun, and is not like one that has. Empty if there is none.
+std::string unreached_step(world::System system, const Period& timer, const ActionCounts& counts) {
+  const HandlerNames handlers = handlers_behind(system, jobs_of(timer));
+  std::vector<handlers::Action> seen;
+  std::string first;
+  for (world::Group& group : system.groups)
+    change_actions(group, [&](const handlers::Action& action, const std::string& handler,
+                              std::size_t position) {
+      const ActionId step{group.name, handler, position};
+      if (!handlers.contains({group.name, handler})) return;
+      if (counts.of(step).reached > 0) seen.push_back(action);
+      else if (first.empty() && !std::ranges::contains(seen, action))
+        first = describe_action(step, action);
+    });
+  return seen.empty() ? "" : first;
+}
+
 // Under the full load, for one period or else until the job and its messages are done.
 void add_job(Experiment& experiment, const Design& design, const Period& timer, LoadResult& all) {
   constexpr int kMaxWindows = 10;
   const core::Time began = experiment.now(), end = began + timer.length;
   const core::Duration length = std::max<core::Duration>(2s + 2 * longest_work(experiment.system()),
                                                          affordable_time(experiment));
+  const ActionCounts before = experiment.action_counts();
   double failed_share = 0;
   for (int i = 0;
        i < kMaxWindows && experiment.now() + 1s <= std::max(end, began + 1s) && all.point.holds;
@@ -66,6 +84,9 @@ void add_job(Experiment& experiment, const Design& design, const Period& timer, 
     during.point.holds = !during.failures.are_too_many();  // A job may keep its own node busy.
     add_stretch(all, std::move(during), design);
     if (is_done) return;
+    if (i + 1 == kMaxWindows && !experiment.has_run_job(timer, began) && all.unwatched_step.empty())
+      all.unwatched_step =
+          unreached_step(experiment.system(), timer, experiment.action_counts().since(before));
   }
 }
 
@@ -238,6 +259,13 @@ std::vector<Period> find_slow_jobs(Experiment& experiment, const std::vector<Per
 
 std::string gap_in_slow_jobs(const LoadResult& load) {
   return load.slow_jobs.empty() ? "" : describe_slow_job(load, load.slow_jobs.front());
+}
+
+std::string gap_in_long_jobs(const LoadResult& load) {
+  if (load.unwatched_step.empty() || load.jobs.empty()) return "";
+  return "But " + load.unwatched_step +
+         " comes so late in its job that it has never met the full load. Shorten the steps before "
+         "it.";
 }
 
 std::string gap_in_writes_of_jobs(const LoadResult& load) {

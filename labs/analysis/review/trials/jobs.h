@@ -17,6 +17,8 @@ std::vector<Period> find_slow_jobs(Experiment& experiment, const std::vector<Per
                                    core::Time since);
 // These are empty unless there is such a timer. The second asks only for those that write or publish.
 std::string gap_in_slow_jobs(const LoadResult& load);
+// Empty unless a job has run a step only under a light load.
+std::string gap_in_long_jobs(const LoadResult& load);
 std::string gap_in_writes_of_jobs(const LoadResult& load);
 
 // The share of all requests that fail if such a stretch comes once in each period.

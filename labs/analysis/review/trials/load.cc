@@ -346,6 +346,7 @@ void add_stretch(LoadResult& all, LoadResult stretch, const Design& design) {
   all.actions.add(stretch.actions);
   stretch.actions = all.actions;
   stretch.worst_job = all.worst_job;
+  stretch.unwatched_step = all.unwatched_step;
   stretch.periodic_failures = all.periodic_failures;
   if (!stretch.point.holds || (is_good(all.point, design) && !is_good(stretch.point, design)))
     all = std::move(stretch);

@@ -29,6 +29,7 @@ struct LoadResult {
   DiskShares disks{};               // At its end.
   std::vector<Period> jobs{};       // The timers that have done their work,
   std::vector<Period> slow_jobs{};  // and those of them that often do not within their period.
+  std::string unwatched_step{};     // Of a job that has outlasted the time under the full load.
   bool has_untried_expiry = false;  // A miss is too slow, and a TTL is too long for the full load.
   std::optional<Period> slow_expiry{};  // A time at whose end too many requests are slow.
   std::string unbilled{};               // Messages that have outlasted the run: "for `mail`".

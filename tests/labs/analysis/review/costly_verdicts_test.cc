@@ -570,6 +570,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"salted-key-goes-back", "", "the salted key `k40`"},
     {"salted-counter-is-refused", "", "the salted key `paid:77`"},
     {"vote-is-split", "", "if the vote is split"},
+    {"exports-come-late-in-a-job", "", "never met the full load"},
+    {"large-reads-come-late-in-a-job", "", "never met the full load"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
