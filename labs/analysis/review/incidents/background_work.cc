@@ -156,6 +156,18 @@ std::set<std::string> late_after_jobs(Experiment experiment, const std::vector<P
   return late;
 }
 
+// Of the steps in the timer's own handler.
+core::Duration own_time_of(const world::System& system, const Period& job) {
+  world::Group group = *system.find(job.group);
+  core::Duration sum{};
+  change_actions(
+      group, [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+        if (action.is_work() && std::string(handlers::kSettingPrefix) + handler == job.setting)
+          sum += action.work_time().mean();
+      });
+  return sum;
+}
+
 }  // namespace
 
 // Messages that are stuck in an outbox or a change feed wait for no subscriber yet. They only fail to arrive.
@@ -191,8 +203,10 @@ void check_jobs(Experiment& experiment, const Baseline& baseline, core::Time beg
   const core::Duration work = longest_work(experiment.system());
   for (const Period& job : baseline.jobs) {
     const auto has_run = [&] { return experiment.has_run_job(job, began + work + 1s); };
-    const core::Time due =
-        began + 3 * baseline.patience + (is_started_early(job) ? 0s : job.length) + 4 * work;
+    const core::Time due = began + 3 * baseline.patience +
+                           (is_started_early(job) ? 0s : job.length) + 4 * work +
+                           std::min(2 * own_time_of(experiment.system(), job),
+                                    baseline.design.assumptions.longest_run);
     if (!has_run()) slow_down_for(experiment, due - began);
     while (!has_run() && experiment.now() < due) {
       if (is_started_early(job)) experiment.start_rare_jobs();

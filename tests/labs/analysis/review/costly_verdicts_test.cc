@@ -572,6 +572,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"vote-is-split", "", "if the vote is split"},
     {"exports-come-late-in-a-job", "", "never met the full load"},
     {"large-reads-come-late-in-a-job", "", "never met the full load"},
+    {"long-job-survives-a-fault", "", ""},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
