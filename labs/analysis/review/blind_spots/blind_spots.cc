@@ -241,8 +241,9 @@ std::optional<BlindSpot> doubt_about_derived(const world::System& system, const 
   if (copies_part_of_scan(uses, write))
     return spot("is written only for the first keys that a scan finds",
                 "Follow the change feed instead.");
-  if (!(read.is_in_one_cell() && write.is_in_one_cell()) && !read.has_private_key())
-    return spot("has another value in each cell", "Put the key that chooses the cell in it.");
+  if (!read.shares_cell_with(write) && !read.has_private_key())
+    return spot("has another value in each cell",
+                "Let the same part of it choose the cell for every step.");
   if (has_twin(uses, write))
     return spot("is updated in two places that can drift apart",
                 "Keep it in one, or update both in one transaction.");

@@ -99,13 +99,12 @@ class BoundProof {
   }
 
   bool has_one_cell(const StoredKey& key) const {
+    std::set<std::string> parts;
     for (const AtomicStep& step : steps_)
       for (const KeyChange& change : step.changes)
-        if (const std::string& routed = step.use.cell_key;
-            change.key.overlaps(key) &&
-            !(mentions(routed, "{") && mentions(change.key.pattern, routed)))
-          return false;
-    return true;
+        if (change.key.overlaps(key))
+          parts.insert(part_for_cell(change.key.pattern, step.use.cell_key));
+    return parts.size() <= 1 && !parts.contains("");
   }
 
   void add_stock(Stock stock) {

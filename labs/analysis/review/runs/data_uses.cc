@@ -167,4 +167,21 @@ bool is_seldom_under_way(const DataUses& uses, const DataUse& write) {
          });
 }
 
+bool DataUse::shares_cell_with(const DataUse& other) const {
+  const std::string part = part_for_cell(key, cell_key);
+  return store->cells == 1 || (!part.empty() && part == part_for_cell(other.key, other.cell_key));
+}
+
+std::string part_for_cell(const std::string& key, const std::string& cell_key) {
+  const std::size_t begin = key.find(cell_key);
+  if (begin == key.npos || !mentions(cell_key, "{")) return "";
+  std::string part;
+  bool is_name = false;
+  for (const char c : key.substr(0, begin) + '|' + cell_key) {
+    if (!is_name) part += c;
+    is_name = c == '{' || (is_name && c != '}');
+  }
+  return part;
+}
+
 }  // namespace review

@@ -115,11 +115,8 @@ struct DataUse {
   bool has_private_key() const;  // No other request has the same. All share that of a second.
   // A row of one request may change too, as the state of an order does.
   bool can_change() const { return is_rewritten || !has_private_key(); }
-  // All requests for that key go to the same cell of its store.
-  bool is_in_one_cell() const {
-    return store->cells == 1 ||
-           (cell_key.find('{') != cell_key.npos && key.find(cell_key) != key.npos);
-  }
+  // All requests of both for one key go to the same cell of its store.
+  bool shares_cell_with(const DataUse& other) const;
   bool has_same_store(const DataUse& other) const {
     return store == other.store && (store != nullptr || service == other.service);
   }
@@ -163,6 +160,9 @@ bool is_seldom_under_way(const DataUses& uses, const DataUse& write);
 
 double value_count_of(const world::Group& origin);  // 0: each request has a value of its own.
 bool can_be_same_key(const std::string& pattern, const std::string& other);
+// Which part of that key has chosen its cell, in a form that does not depend on the names of its placeholders. Empty
+// if none has.
+std::string part_for_cell(const std::string& key, const std::string& cell_key);
 // A key with an empty value counts as absent, so such a value is no mark.
 bool may_be_empty(std::string value);
 inline bool mentions(std::string_view text, std::string_view placeholder) {

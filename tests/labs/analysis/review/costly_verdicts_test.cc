@@ -573,6 +573,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"exports-come-late-in-a-job", "", "never met the full load"},
     {"large-reads-come-late-in-a-job", "", "never met the full load"},
     {"long-job-survives-a-fault", "", ""},
+    {"row-is-routed-by-two-parts", "", "another value in each cell"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
