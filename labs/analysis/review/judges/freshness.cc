@@ -235,11 +235,15 @@ core::Duration time_with_node(Examination& examination, const DataUses& uses, co
 // The runs have had a few draws of each job. Within a week, long ones may all reach that group together.
 core::Duration time_for_all_jobs(const world::System& system, const world::Group& group) {
   core::Duration sum{};
+  double jobs = 0;
   for (const Period& timer : timers_of(system))
-    for (const auto& [name, handler] : handlers_behind(system, jobs_of(timer)))
-      if (name == group.name && slots_of(system, group) == 1)
-        sum += time_of_handler(group, handler);
-  return sum;
+    for (const auto& [name, handler] : handlers_behind(system, jobs_of(timer))) {
+      if (name != group.name) continue;
+      sum += time_of_handler(group, handler);
+      ++jobs;
+    }
+  const double slots = slots_of(system, group);
+  return jobs >= slots ? from_seconds(seconds(sum) / slots) : core::Duration{};
 }
 
 // A run may never have had a message for the one lock, row or node that a timer or a slow request holds.

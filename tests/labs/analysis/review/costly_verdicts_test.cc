@@ -574,6 +574,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"large-reads-come-late-in-a-job", "", "never met the full load"},
     {"long-job-survives-a-fault", "", ""},
     {"row-is-routed-by-two-parts", "", "another value in each cell"},
+    {"late-steps-of-two-jobs-meet", "", "more jobs at once"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
