@@ -53,7 +53,8 @@ class OutlierDetector {
     static constexpr auto kDeclared = std::array{
         core::Setting{"consecutive_failures", "0", "100000", "requests",
                       "Consecutive failures that eject a backend; 0: disabled."},
-        core::Setting{"interval", "1ms", "1h", "", "How often success rates are compared."},
+        core::as_deferral(
+            core::Setting{"interval", "1ms", "1h", "", "How often success rates are compared."}),
         core::as_penalty(
             core::Setting{"base_ejection", "1ms", "24h", "",
                           "Duration of the first ejection; the nth lasts n times as long."}),
@@ -62,8 +63,9 @@ class OutlierDetector {
                       "Maximum share of backends ejected at once. Envoy's default is 10."},
         core::Setting{"rate_backends", "1", "1000", "backends",
                       "Minimum number of backends with enough requests to compare success rates."},
-        core::Setting{"rate_requests", "1", "1000000", "requests",
-                      "Minimum requests per interval for a backend's success rate to count."},
+        core::as_reserve(
+            core::Setting{"rate_requests", "1", "1000000", "requests",
+                          "Minimum requests per interval for a backend's success rate to count."}),
         core::Setting{"stdev_factor", "0", "100", "",
                       "Eject a backend whose success rate is this many standard deviations below "
                       "the mean; 0: disabled."},

@@ -575,6 +575,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"long-job-survives-a-fault", "", ""},
     {"row-is-routed-by-two-parts", "", "another value in each cell"},
     {"late-steps-of-two-jobs-meet", "", "more jobs at once"},
+    {"outliers-are-compared-late", "", "outliers.interval"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
