@@ -2,6 +2,7 @@
 
 #include "labs/analysis/review/blind_spots/step_order.h"
 #include "labs/analysis/review/blind_spots/untried_cases.h"
+#include "labs/analysis/review/growth/cleanups.h"
 #include "labs/analysis/review/growth/filled_keys.h"
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/growth/quotas.h"
@@ -511,6 +512,7 @@ std::string gap_in_first_runs(Examination& examination, Topic topic) {
     if (const auto spot = possible_deadlock(design.system))
       gap = "But " + spot->clause + ". " + spot->advice;
   if (gap.empty() && topic == Topic::availability) gap = gap_in_outage_quotas(examination);
+  if (gap.empty() && topic == Topic::availability) gap = gap_in_cleanups(design);
   if (gap.empty() && topic == Topic::availability)
     gap = gap_in_quota_chances(
         design, examination.usual(),

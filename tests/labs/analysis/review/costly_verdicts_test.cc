@@ -576,6 +576,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"row-is-routed-by-two-parts", "", "another value in each cell"},
     {"late-steps-of-two-jobs-meet", "", "more jobs at once"},
     {"outliers-are-compared-late", "", "outliers.interval"},
+    {"disk-fills-without-its-cleanup", "", "fills up without its cleanup"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
