@@ -126,9 +126,11 @@ Branches unsettled_branches(Runner& runner, const Design& design, const ActionCo
   std::optional<ActionCounts> aged;
   for (const auto& [where, action] : varying_actions(design.system)) {
     const ActionCount count = measured.of(where);
+    // If so many requests skip it, nearly all keys have had their turn earlier in the run.
+    const bool has_run = count.begun >= kEnough || count.reached >= 1000;
     if (!action.is_conditional() || count.reached == 0 || count.frequency() == 1 ||
         action.unless == kAlways ||
-        (count.begun >= kEnough && runs_once_per_key(trace_data(design.system), where, action)))
+        (has_run && runs_once_per_key(trace_data(design.system), where, action)))
       continue;
     bool is_settled = count.begun >= kEnough && !tests(action, second) && !tests(action, tick) &&
                       !tests(action, id) && !awaits_count(design, where, action) &&
