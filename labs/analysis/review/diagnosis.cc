@@ -198,7 +198,7 @@ Cause diagnose_brief_queues(const LoadResult& load, const SlowRequests& slow) {
       .weakness = {Type::bottleneck, group,
                    "Requests queue at " + wording::group(group) +
                        " whenever slow requests, a timer or a burst take all workers of a node. " +
-                       slow.breakdown(),
+                       slow.breakdown() + describe_long_handler(load, *load.system.find(group)),
                    load.point.run},
       .needs_workers = true};
 }
@@ -207,6 +207,10 @@ Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) 
   const Busiest& busiest = load.busiest;
   const bool is_hot = busiest.link.empty() && is_hot_spot(load);
   const std::string owner = (is_hot ? "one node of " : "") + wording::group(busiest.group);
+  const std::string long_handler =
+      busiest.resource == core::Resource::workers
+          ? describe_long_handler(load, *load.system.find(busiest.group))
+          : "";
   const Cause cause{
       .weakness = {is_hot ? Type::hot_spot : Type::bottleneck, busiest.group,
                    "The slowest requests queue for " +
@@ -215,7 +219,7 @@ Cause diagnose_busy_group(const LoadResult& load, const std::string& breakdown) 
                        (is_hot ? ", while the group is " +
                                      wording::percent(busiest.group_utilization) + " busy."
                                : ".") +
-                       (is_hot ? describe_hot_key(load) : "") + breakdown,
+                       (is_hot ? describe_hot_key(load) : "") + breakdown + long_handler,
                    load.point.run},
       .growth = busiest.utilization / 0.45};
   return with_held_workers(cause, load);

@@ -1,5 +1,6 @@
 #include "labs/analysis/review/causes/waits.h"
 
+#include "labs/analysis/review/runs/call_graph.h"
 #include "labs/analysis/review/runs/own_settings.h"
 #include "labs/analysis/review/wording.h"
 
@@ -75,6 +76,23 @@ std::string slow_card_or_link(const LoadResult& load, const std::set<std::string
     longest_ms = ms;
   }
   return slowest;
+}
+
+std::string describe_long_handler(const LoadResult& load, const world::Group& group) {
+  const HandlerNames own =
+      handlers_behind(load.system, requests_to(load.tail.endpoint, load.tail.users));
+  std::map<std::string, core::Duration> times;
+  world::Group copy = group;
+  change_actions(copy,
+                 [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+                   if (action.is_work() && !action.varies() && !own.contains({group.name, handler}))
+                     times[handler] += action.work_time().mean();
+                 });
+  const auto longest =
+      std::ranges::max_element(times, {}, [](const auto& entry) { return entry.second; });
+  if (longest == times.end() || core::to_ms(longest->second) < load.tail.ms / 2) return "";
+  return " Each run of " + wording::group(group.name + ".on." + longest->first) +
+         " keeps a worker for " + wording::time(longest->second) + ".";
 }
 
 bool is_near_its_queueing_limit(const LoadResult& load, const world::Group& group) {

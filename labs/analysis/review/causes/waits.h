@@ -21,6 +21,10 @@ const world::Group* most_awaited_by(const LoadResult& load, std::string group);
 // in a sentence. May be empty.
 std::string slow_card_or_link(const LoadResult& load, const std::set<std::string>& groups);
 
+// The handler of that group that is far longer than the slow requests' own, as a sentence with a space before it.
+// May be empty.
+std::string describe_long_handler(const LoadResult& load, const world::Group& group);
+
 // Whether the group has a rate limit that makes requests wait, and gets enough of them for that.
 bool is_near_its_queueing_limit(const LoadResult& load, const world::Group& group);
 

@@ -286,7 +286,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"guard-too-small", "", "stricter"},
     {"counter-ahead-of-its-post", "", "may lag behind"},
     {"notice-ahead-of-its-post", "", "may lag behind"},
-    {"rare-export-takes-a-worker", "latency", "delays too many other"},
+    {"rare-export-takes-a-worker", "latency", "`api.on.export` keeps a worker for 16.0 s"},
     {"long-ejection-ends", "survive", "`api`"},
     {"survivor-stalls-too-often", "survive", "`w`"},
     {"retries-run-out-after-a-fault", "survive", "`api`"},
