@@ -3,6 +3,7 @@
 #include <cmath>
 #include <utility>
 
+#include "labs/analysis/review/causes/bystanders.h"
 #include "labs/analysis/review/causes/waits.h"
 #include "labs/analysis/review/growth/growth.h"
 #include "labs/analysis/review/incidents/storms.h"
@@ -12,6 +13,7 @@
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
 #include "labs/text/strings.h"
+#include "mechanisms/serving/upstream_metrics.h"
 
 namespace review {
 namespace {
@@ -315,6 +317,12 @@ bool is_held_back_by_pool(const LoadResult& load) {
          &slowest_hop(load, callee, /*counts_failures=*/false) == &callee;
 }
 
+// A busy caller does not fill its own bulkhead.
+bool is_rejected_before(const LoadResult& load, const std::string& busy) {
+  return load.failures.requests.reason.ends_with(serving::kBulkheadIsFull) &&
+         load.pool.calls.caller == busy;
+}
+
 // No node is saturated on average.
 Cause diagnose_errors(const LoadResult& load) {
   const bool fails = load.failures.requests.failed > 0;
@@ -344,7 +352,8 @@ Cause diagnose_errors(const LoadResult& load) {
     sentence += " They wait for " + awaited(hop) + "." +
                 (hop.contract.offer.is_lock() ? describe_wait(load, hop, hop) : "");
   } else if (const Busiest& full = queues ? load.busiest : load.busiest_in_outage;
-             queues || (timeout.empty() && full.utilization >= kNearlyFull)) {
+             (queues || (timeout.empty() && full.utilization >= kNearlyFull)) &&
+             !is_rejected_before(load, full.group)) {
     sentence += " At those times, " + full_resource(full, wording::group(full.group)) + ".";
     cause.weakness.type = Type::bottleneck;
     cause.weakness.group = full.group;
@@ -450,6 +459,13 @@ Cause diagnose_overload(const LoadResult& load) {
                              "slow or distant broker.",
                          run}};
   if (busiest.utilization < kNearlyFull) return diagnose_errors(load);
+  if (const auto own = without_bystander(load, load.failures.endpoint, load.failures.users);
+      own && load.failures.are_too_many()) {
+    Cause cause = diagnose_errors(*own);
+    if (busiest.utilization >= kSaturated)
+      cause.weakness.sentence += " Apart from that, " + full_resource(busiest, name) + ".";
+    return cause;
+  }
   if (is_hot_spot(load))
     return {.weakness = {Type::hot_spot, busiest.group,
                          at + full_resource(busiest, "one node of " + name) +
@@ -466,7 +482,7 @@ Cause diagnose_overload(const LoadResult& load) {
                    run}};
   cause = with_held_workers(cause, load);
   if (fails && load.point.waits_grow && load.failures.requests.failed_share() < kSaturated)
-    cause.weakness.sentence += " Its queue is still growing, so that share will rise.";
+    cause.weakness.sentence += " Its queue is still growing, so that share may rise.";
   for (const std::string& other : other_saturated_groups(load)) {
     cause.weakness.sentence += " " + wording::group(other) + " is saturated too.";
     cause.suspects.push_back(other);
@@ -480,6 +496,12 @@ Cause diagnose_overload(const LoadResult& load) {
 }
 
 Cause diagnose_latency(Runner& runner, const Design& design, const LoadResult& load) {
+  if (auto own = without_bystander(load, load.tail.endpoint, load.tail.users);
+      own && !load.failures.are_too_many() && !load.point.waits_grow &&
+      std::isfinite(load.point.tail_ms)) {
+    own->point.holds = true;
+    return diagnose_latency(runner, design, *own);
+  }
   // No user waits for a subscriber.
   const bool is_overloaded =
       !load.point.holds && (!load.queue.subscription || load.failures.are_too_many());

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "labs/analysis/review/causes/bystanders.h"
 #include "labs/analysis/review/verdicts.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/text/format.h"
@@ -64,7 +65,9 @@ Judgment judge_tail(Examination& examination, const LoadResult& load) {
         .causes = {diagnose_latency(examination.runner(), examination.design(), load)},
         .shortfall = tail_ms};
   Judgment missed = missed_for(
-      {load.point.holds || load.queue.subscription
+      {load.point.holds || load.queue.subscription ||
+               (!load.failures.are_too_many() &&
+                without_bystander(load, load.tail.endpoint, load.tail.users))
            ? diagnose_latency(examination.runner(), examination.design(), load)
            : overload_at(examination, load)},
       std::isinf(tail_ms) ? "requests fail" : figure,

@@ -521,6 +521,22 @@ TEST(NamedCause, IsTheNetworkCardThatLargeValuesPass) {
   EXPECT_TRUE(ends_as(Status::missed, "library of `db` repeats slow calls", uploads_at("12/s")));
 }
 
+TEST(NamedCause, IsNotABusyGroupThatThoseRequestsNeverReach) {
+  const std::string groups =
+      api("settings.workers = 100, on.view = 'index.find', on.pay = 'bank.charge'") +
+      service("index", "count = 1, settings.workers = 1, on.find = 'work 8500us'") +
+      service("bank", "on.charge = 'wait 1500ms'");
+  EXPECT_TRUE(ends_as(Status::missed, "One step takes 1.5 s",
+                      small_design("request = { view = 49, pay = 1 }", groups, {})));
+  const Report report = quick_review(
+      small_design("",
+                   api("settings.workers = 100, on.view = 'wait 400ms'") +
+                       service("batch", "count = 1, machine.cores = 1, on.every-1s = 'work 990ms'"),
+                   {{"load", "20/s"}, {"latency", "p99 < 100 ms"}}));
+  EXPECT_TRUE(program::has(report.verdicts.back().sentence, "of their time at `api`"))
+      << summary_of(report);
+}
+
 TEST(NamedCause, IsAKeyThatAHandlerSpellsOut) {
   EXPECT_TRUE(
       ends_as(Status::missed, "100 % of its calls are for the key `top`",
