@@ -400,8 +400,8 @@ bool renews_cached_value(const world::System& system, const DataUse& read) {
     const Entry from = open.back();
     open.pop_back();
     for (const DataUse& copy : uses)
-      if (copy.function == Function::put && copy.is_volatile() && copy.value == "{result}" &&
-          copy.source && comes_from(copy, from) && reached.insert(entry_of(copy)).second)
+      if (copy.writes() && copy.is_volatile() && mentions(copy.value, "{result}") && copy.source &&
+          comes_from(copy, from) && reached.insert(entry_of(copy)).second)
         open.push_back(entry_of(copy));
   }
   return reached.contains(entry_of(read));

@@ -577,6 +577,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"late-steps-of-two-jobs-meet", "", "more jobs at once"},
     {"outliers-are-compared-late", "", "outliers.interval"},
     {"disk-fills-without-its-cleanup", "", "fills up without its cleanup"},
+    {"cached-value-is-created-again", "", "put back in its cache"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
