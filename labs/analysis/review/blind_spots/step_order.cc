@@ -33,6 +33,16 @@ bool is_stopped_by(const DataUses& uses, const DataUse& claim, const DataUse& st
   });
 }
 
+Period timer_of(const DataUse& use) {
+  return {use.origin->name, std::string(handlers::kSettingPrefix) + use.path.front().request,
+          use.period};
+}
+
+// A sweep of one fixed key leaves the claims of all other keys and users.
+bool covers(const DataUse& sweep, const DataUse& claim) {
+  return mentions(sweep.key, "{") || !mentions(claim.key, "{");
+}
+
 }  // namespace
 
 std::optional<BlindSpot> possible_deadlock(const world::System& system) {
@@ -78,8 +88,9 @@ std::optional<BlindSpot> abandoned_claim(const world::System& system, core::Dura
           (use.function != Function::del && claim.function == Function::create))
         continue;
       if (use.request == claim.request) is_given_back = true;
-      else if (use.timing == Timing::timer && use.period <= patience)
-        is_swept |= !is_stopped_by(uses, claim, use);
+      else if (use.timing == Timing::timer &&
+               use.period + own_time_of(system, timer_of(use)) <= patience)
+        is_swept |= !is_stopped_by(uses, claim, use) && covers(use, claim);
     }
     if (is_given_back && !is_swept)
       return spot_at(claim,

@@ -156,18 +156,6 @@ std::set<std::string> late_after_jobs(Experiment experiment, const std::vector<P
   return late;
 }
 
-// Of the steps in the timer's own handler.
-core::Duration own_time_of(const world::System& system, const Period& job) {
-  world::Group group = *system.find(job.group);
-  core::Duration sum{};
-  change_actions(
-      group, [&](const handlers::Action& action, const std::string& handler, std::size_t) {
-        if (action.is_work() && std::string(handlers::kSettingPrefix) + handler == job.setting)
-          sum += action.work_time().mean();
-      });
-  return sum;
-}
-
 }  // namespace
 
 // Messages that are stuck in an outbox or a change feed wait for no subscriber yet. They only fail to arrive.

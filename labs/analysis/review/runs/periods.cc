@@ -151,6 +151,17 @@ core::Duration longest_work(world::System system) {
   return longest;
 }
 
+core::Duration own_time_of(const world::System& system, const Period& job) {
+  world::Group group = *system.find(job.group);
+  core::Duration sum{};
+  change_actions(
+      group, [&](const handlers::Action& action, const std::string& handler, std::size_t) {
+        if (action.is_work() && std::string(handlers::kSettingPrefix) + handler == job.setting)
+          sum += action.work_time().mean();
+      });
+  return sum;
+}
+
 void change_drawn_times(
     world::System& system,
     const std::function<core::Distribution(const core::Distribution&)>& change) {

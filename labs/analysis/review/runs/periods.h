@@ -35,6 +35,8 @@ bool has_caches(const world::System& system);  // With or without a TTL.
 Period quota_period(const world::System& system);
 // The longest mean time that one step of a request or a message is meant to take.
 core::Duration longest_work(world::System system);
+// The mean time of all the work in a timer's own handler.
+core::Duration own_time_of(const world::System& system, const Period& job);
 // Replaces each random time of a link, a disk, a setting or a step.
 void change_drawn_times(world::System& system,
                         const std::function<core::Distribution(const core::Distribution&)>& change);

@@ -578,6 +578,8 @@ const KnownDesign kCostlyDesigns[] = {
     {"outliers-are-compared-late", "", "outliers.interval"},
     {"disk-fills-without-its-cleanup", "", "fills up without its cleanup"},
     {"cached-value-is-created-again", "", "put back in its cache"},
+    {"sweep-waits-nine-minutes", "", "leaves `editing` behind"},
+    {"sweep-has-one-key", "", "leaves `lock:{key}` behind"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
