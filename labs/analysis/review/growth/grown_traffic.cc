@@ -72,4 +72,27 @@ Usage grown_traffic(const Design& design, const LoadResult& usual, Grown what) {
   return usage;
 }
 
+Usage traffic_of_farther_calls(const Design& design, const LoadResult& usual) {
+  const world::System system = system_under_load(design, design.requirements.load);
+  const DataUses uses = trace_data(system, usual.actions);
+  Usage usage{.length = std::chrono::seconds(1)};
+  for (const DataUse& call : uses) {
+    if (call.function != core::Function::call || call.store == nullptr || call.store->count == 1 ||
+        10 * call.period < usual.usage.length)
+      continue;
+    const NodePlaces callers = places_of_nodes(system, *call.service),
+                     callees = places_of_nodes(system, *call.store);
+    Usage any;
+    add_calls(callers, callees, usual.usage.region_bytes == 0, call.rate * value_bytes(uses, call),
+              any);
+    // If no callee is nearer than another, the bill has that already.
+    if (std::ranges::find_first_of(callers, callees) != callers.end())
+      usage.zone_bytes += any.zone_bytes;
+    if (std::ranges::find_first_of(callers, callees, {}, &core::Location::region,
+                                   &core::Location::region) != callers.end())
+      usage.region_bytes += any.region_bytes;
+  }
+  return usage;
+}
+
 }  // namespace review

@@ -1,5 +1,6 @@
 #include "labs/analysis/review/judges/budget.h"
 
+#include "labs/analysis/review/growth/grown_traffic.h"
 #include "labs/analysis/review/incidents/background_work.h"
 #include "labs/analysis/review/runs/inflows.h"
 #include "labs/analysis/review/trials/cost.h"
@@ -68,8 +69,10 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
   // Logs and old versions, beside the rows that are billed.
   const double logs = std::max(0.0, soak.disk_bytes - (soak.new_bytes + soak.dead_bytes) * kMonth) /
                       1e9 * design.assumptions.storage_price;
-  if (examination.cost().total() + soak.further_dollars + soak.aftermath_dollars + dead_letters +
-          peaks + logs <=
+  const double farther =
+      price_of_traffic(design.assumptions, traffic_of_farther_calls(design, examination.usual()));
+  if (examination.cost().total() + farther + soak.further_dollars + soak.aftermath_dollars +
+          dead_letters + peaks + logs <=
       design.requirements.budget)
     return "";
   std::vector<std::string> doubts;
@@ -82,6 +85,10 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
         "the traffic that follows a rare request may cost " +
         wording::dollars(soak.aftermath_dollars) +
         " more. Look for a cache that has to fill again, or for work that is left to a timer.");
+  if (farther >= 0.5)
+    doubts.push_back("the calls of a timer may cost " + wording::dollars(farther) +
+                     " more, since its few runs may have gone to the nearest node. Put both groups "
+                     "in one zone, or raise the budget.");
   if (dead_letters > 0)
     doubts.push_back("a month of dead letters may cost " + wording::dollars(dead_letters) +
                      " more. Keep large values out of messages, or raise the budget.");
@@ -92,7 +99,7 @@ std::string gap_in_later_costs(Examination& examination, const Soak& soak) {
     doubts.push_back(wording::time(from_seconds(design.requirements.peak_seconds)) +
                      " of the peak in each week may cost " + wording::dollars(peaks) +
                      " more. Raise the budget.");
-  return "But " + strings::join(doubts, " Also, ");
+  return doubts.empty() ? "" : "But " + strings::join(doubts, " Also, ");
 }
 
 std::string premises_of_budget(Examination& examination) {

@@ -580,6 +580,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"cached-value-is-created-again", "", "put back in its cache"},
     {"sweep-waits-nine-minutes", "", "leaves `editing` behind"},
     {"sweep-has-one-key", "", "leaves `lock:{key}` behind"},
+    {"dump-goes-to-any-zone", "", "gone to the nearest node"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
