@@ -52,20 +52,39 @@ std::string unreached_step(world::System system, const Period& timer, const Acti
   return seen.empty() ? "" : first;
 }
 
+// Long enough for a few of its steps. The steps of other timers may be far longer.
+core::Duration window_for(const Period& timer, const Experiment& experiment) {
+  world::System system = experiment.system();
+  const HandlerNames own = handlers_behind(system, jobs_of(timer));
+  for (const auto& handler : handlers_only_behind(experiment.system(), all_jobs()))
+    if (!own.contains(handler))
+      std::erase_if(std::ranges::find(system.groups, handler.first, &world::Group::name)->settings,
+                    [&](const auto& setting) {
+                      return setting.first ==
+                             std::string(handlers::kSettingPrefix) + handler.second;
+                    });
+  return 2s + 2 * longest_work(system);
+}
+
 // Under the full load, for one period or else until the job and its messages are done.
 void add_job(Experiment& experiment, const Design& design, const Period& timer, LoadResult& all) {
   constexpr int kMaxWindows = 10;
   const core::Time began = experiment.now(), end = began + timer.length;
   const core::Duration length = std::max<core::Duration>(2s + 2 * longest_work(experiment.system()),
                                                          affordable_time(experiment));
+  // In a window that is made for a far longer job, the harm of this one would be averaged away.
+  const core::Duration own =
+      std::max(window_for(timer, experiment), from_seconds(300 / experiment.rate()));
+  const bool begins_briefly = 2 * own < 2s + 2 * longest_work(experiment.system());
   const ActionCounts before = experiment.action_counts();
   double failed_share = 0;
   for (int i = 0;
        i < kMaxWindows && experiment.now() + 1s <= std::max(end, began + 1s) && all.point.holds;
        ++i) {
-    LoadResult during =
-        measure_window(experiment, design, std::min(length, end - experiment.now()));
-    const bool is_done = experiment.has_run_job(timer, began) &&
+    const bool is_brief = i == 0 && begins_briefly;
+    LoadResult during = measure_window(experiment, design,
+                                       std::min(is_brief ? own : length, end - experiment.now()));
+    const bool is_done = !is_brief && experiment.has_run_job(timer, began) &&
                          std::ranges::none_of(during.outcome.subscriptions, is_behind_job);
     // The last window stands for the rest of a long job.
     double rest = i + 1 < kMaxWindows ? 0 : std::max(0.0, seconds(end - experiment.now()));

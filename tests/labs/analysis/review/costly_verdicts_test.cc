@@ -581,6 +581,7 @@ const KnownDesign kCostlyDesigns[] = {
     {"sweep-waits-nine-minutes", "", "leaves `editing` behind"},
     {"sweep-has-one-key", "", "leaves `lock:{key}` behind"},
     {"dump-goes-to-any-zone", "", "gone to the nearest node"},
+    {"short-job-meets-a-long-one", "load latency", "when `app.on.every-53m` runs"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
                          testing::PrintToStringParamName());
