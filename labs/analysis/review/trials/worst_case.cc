@@ -13,6 +13,7 @@
 #include "labs/analysis/review/variants/moving_keys.h"
 #include "labs/analysis/review/variants/moving_shards.h"
 #include "labs/analysis/review/variants/rare_routes.h"
+#include "labs/analysis/review/variants/slow_jobs.h"
 #include "labs/analysis/review/wording.h"
 #include "labs/engine/world/groups/groups.h"
 #include "labs/text/format.h"
@@ -222,39 +223,6 @@ std::string spend_reserves(const Design& design, world::System& system) {
   if (names.empty()) return "";
   return "But short runs do not use up " + strings::join_list(names) +
          ". With less in reserve, this is no longer met. Use the default to see why.";
-}
-
-// A request is more likely to meet a long run of a job than a short one. This is the mean length of the
-// run that it meets (the inspection paradox: Feller, An Introduction to Probability Theory, II, I.4).
-core::Duration length_as_met(const core::Distribution& time) {
-  constexpr int kDraws = 20'000;
-  core::Rng rng(1);
-  double sum = 0, squares = 0;
-  for (int i = 0; i < kDraws; ++i) {
-    const double length = seconds(time.draw(rng));
-    sum += length;
-    squares += length * length;
-  }
-  return from_seconds(sum > 0 ? squares / sum : 0);
-}
-
-std::string lengthen_jobs(world::System& system) {
-  constexpr core::Duration kNoticeable = std::chrono::milliseconds(500);
-  const HandlerNames jobs = handlers_only_behind(system, all_jobs());
-  std::string gap;
-  for (world::Group& group : system.groups)
-    change_actions(group, [&](handlers::Action& action, const std::string& handler, std::size_t) {
-      if (!action.is_work() || action.work_time().is_fixed() ||
-          !jobs.contains({group.name, handler}))
-        return;
-      const core::Duration length = length_as_met(action.work_time());
-      if (length < kNoticeable) return;
-      gap = "But " + describe_action({group.name, handler}, action) +
-            " runs too seldom to show how long it can take. If it takes " + wording::time(length) +
-            ", this is no longer met. Give it that time to see why.";
-      action.arguments = {core::text(length)};
-    });
-  return gap;
 }
 
 // A page that counts its views is a write to its store, and a read to its user. A share of writes may mean either.
@@ -487,7 +455,7 @@ void add_later_states(const Design& design, const LoadResult& usual, const Branc
     std::vector gaps{take_branches(taken, system),
                      hasten_deferred_work(system),
                      spend_reserves(design, system),
-                     lengthen_jobs(system),
+                     worsen_jobs(system),
                      spread_over_data(design, system),
                      crowd_caches(design, usual, system),
                      empties_stores ? remove_unwritten_keys(design, system) : ""};

@@ -581,6 +581,9 @@ const KnownDesign kCostlyDesigns[] = {
     {"sweep-waits-nine-minutes", "", "leaves `editing` behind"},
     {"sweep-has-one-key", "", "leaves `lock:{key}` behind"},
     {"dump-goes-to-any-zone", "", "gone to the nearest node"},
+    {"job-draws-a-long-service-time", "", "`report.time` is drawn too seldom"},
+    {"job-backs-off-with-its-worker", "", "holds its worker for a backoff"},
+    {"jobs-drift-into-each-other", "", "falls together with"},
     {"short-job-meets-a-long-one", "load latency", "when `app.on.every-53m` runs"},
     {"timer-purges-slowly", "", "If that always runs"}};
 INSTANTIATE_TEST_SUITE_P(Each, CostlyKnownVerdict, testing::ValuesIn(kCostlyDesigns),
