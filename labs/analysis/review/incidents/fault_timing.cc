@@ -80,14 +80,16 @@ core::Span election_timeouts(const world::Group& group) {
 Doubt gap_in_split_vote(const Baseline& baseline, const Fault& fault, const Impact& impact) {
   const world::System& system = baseline.warm->system();
   const auto [shortest, longest] = election_timeouts(group_of(system, fault.victims[0]));
-  const bool has_failed = impact.outage() > 0s;
-  if (shortest == longest ||
-      (!has_failed && impact.outcome.all.percentile_ms(1).value_or(0) < core::to_ms(shortest) / 2))
-    return {};
-  const core::Duration outage = std::max(2 * longest - longest_deadline(system),
-                                         has_failed ? *impact.outage() + longest : 0s);
-  if (outage <= baseline.design.requirements.survival->within) return {};
-  return {"requests fail for up to " + wording::time(outage) +
+  const bool has_failed = impact.outcome.all.failed > 0;
+  const core::Duration wait = from_seconds(impact.outcome.all.percentile_ms(1).value_or(0) / 1000);
+  if (shortest == longest || (!has_failed && wait < shortest / 2)) return {};
+  // A request fails only if the election outlasts its deadline. Against a limit in seconds, a stall counts too.
+  const core::Duration within = baseline.design.requirements.survival->within;
+  const core::Duration outage =
+      std::max(std::max(wait, longest) + longest - longest_deadline(system),
+               has_failed || within > 0s ? *impact.outage() + longest : 0s);
+  if (outage <= within) return {};
+  return {"the outage lasts up to " + wording::time(outage) +
               " if the vote is split, since a second round takes up to " + wording::time(longest) +
               ". Shorten the election timeout, or allow more time.",
           impact.run};
